@@ -11,7 +11,9 @@ import org.consort.database.Key;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
-/** Writes new rows, and notes each outcome in the file $LOAD/MEMBER.load. A write that runs twice is rejected. */
+/**
+ * Keeps inserting new rows, and logs each outcome in the file $LOAD/MEMBER.load. Each write requires that its row does not exist, so a write that is executed twice is rejected.
+ */
 public final class Load implements BundleActivator {
 
     private volatile boolean stopped;

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/** A component that notes when it starts and stops, with the name of its container's directory. */
+/** A component that logs each of its starts and stops to a file, with the name of its container's directory. */
 public final class Singleton {
 
     public void activate() throws IOException {

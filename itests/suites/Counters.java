@@ -45,8 +45,7 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
 /**
- * Numbered counters in each model and object, for clients on port 7000. A request is a line: {@code GROUP KIND SLOT DELTA}, where a delta of 0 is a
- * linearizable read. The response is {@code ok VALUE}, {@code refused WHY} if it had no effect, or {@code unknown WHY}.
+ * Serves numbered counters, implemented with each model and distributed object, to clients on port 7000. A request is the line {@code GROUP KIND SLOT DELTA}, where a delta of 0 is a linearizable read. The response is {@code ok VALUE}, {@code refused WHY} if the request had no effect, or {@code unknown WHY}.
  */
 public final class Counters implements BundleActivator {
 
@@ -109,7 +108,7 @@ public final class Counters implements BundleActivator {
                 System.gc();
                 return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
             }
-            // These two plant the faults that the suite must catch.
+            // The requests "leak" and "lose" deliberately inject bugs that the suite must detect.
             case "leak" -> leaked.add(new byte[Integer.parseInt(request[1])]);
             case "lose" -> losesWrite = true;
             case "fill" -> fillHistory(group(request[1]).get(Database.class));
@@ -143,7 +142,9 @@ public final class Counters implements BundleActivator {
         await(agreement.freeze());
     }
 
-    /** The database keeps its last 65,536 writes. The clients would take an hour for that many, which would look like a leak. */
+    /**
+     * Fills the database's history, which keeps the last 65,536 writes. The clients would take an hour to fill it, and its growth would look like a memory leak.
+     */
     private static void fillHistory(Database database) throws Exception {
         Transaction.Builder writes = Transaction.builder();
         IntStream.range(0, 100).forEach(key -> writes.add("counts", Key.of("filler-" + key), 1));
@@ -153,7 +154,9 @@ public final class Counters implements BundleActivator {
         }
     }
 
-    /** Only a read returns the count. */
+    /**
+     * Adds the delta to a counter, or reads the counter if the delta is 0. The return value is meaningful only for a read.
+     */
     private static long count(Group group, String kind, int slot, int delta) throws Exception {
         String name = "slot-" + slot;
         switch (kind) {
@@ -185,7 +188,7 @@ public final class Counters implements BundleActivator {
                 long count = await(agreement.freeze()).getOrDefault(name, 0L);
                 if (delta > 0) {
                     agreement.propose(Map.of(name, count + delta));
-                    // The proposal spreads, whatever the outcome.
+                    // The proposal propagates even if this freeze fails, so report any failure as an unknown outcome.
                     await(agreement.freeze().exceptionally(failure -> {
                         throw new IllegalStateException(failure);
                     }));
@@ -203,7 +206,7 @@ public final class Counters implements BundleActivator {
         }
     }
 
-    /** Replicas that disagree give a count that no check accepts. */
+    /** Returns the count that all replicas reported. Returns -1, which fails every check, if the replicas disagree. */
     private static long agreedCount(Decision decision) {
         long[] counts = decision.results().stream()
                 .filter(result -> result.value().remaining() == Long.BYTES)
@@ -213,7 +216,9 @@ public final class Counters implements BundleActivator {
         return counts.length == 1 ? counts[0] : -1;
     }
 
-    /** The read is local, so it is right only if the lock is. */
+    /**
+     * Reads and updates a counter while holding a distributed lock. The read is local, so the result is correct only if the lock works.
+     */
     private static long countUnderLock(Group group, String name, int delta) throws Exception {
         DistributedMap<String, Long> counts = DistributedMap.of(group, "counts", String.class, Long.class);
         DistributedLock lock = DistributedLock.of(group, "counts");
@@ -241,7 +246,9 @@ public final class Counters implements BundleActivator {
         }
     }
 
-    /** A change is {@code SLOT DELTA}. Each member answers with its count, in eight digits. */
+    /**
+     * Keeps counters in the control model. The argument of a change is {@code SLOT DELTA}, and each member responds with its count as eight digits.
+     */
     private static final class Counts implements ChangeHandler {
         private final ByteBuffer counts = ByteBuffer.allocate(Integer.BYTES * SLOTS);
 

@@ -6,7 +6,7 @@ module org.consort.host {
     requires static jdk.management;
     requires static org.jspecify;
 
-    // Not an API. consort-junit and consort-testkit use these, usually from the class path.
+    // These exports are not an API. Only consort-junit and consort-testkit use them, usually from the class path.
     exports org.consort.host;
     exports org.consort.host.kernel.models;
     exports org.consort.host.kernel.modules;

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports that a request failed. The subclass says whether it was executed:
+ * Reports that a request failed. The subclass indicates whether the request was executed:
  *
  * <ul>
  *   <li>{@link NotExecutedException}: it was certainly not executed.
@@ -12,9 +12,9 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@link OutcomeUnknownException}: it may have been executed.
  * </ul>
  *
- * <p>Futures complete exceptionally with it, so it is the cause of what {@link CompletableFuture#join} and
- * {@link CompletableFuture#get} throw. Methods that return no future throw it directly. {@link Outcome#of} turns it
- * into a value.
+ * <p>Futures complete exceptionally with this exception, so it is the cause of the exception that
+ * {@link CompletableFuture#join} and {@link CompletableFuture#get} throw. Methods that return no future throw it
+ * directly. {@link Outcome#of} turns it into a value.
  */
 public abstract sealed class ConsortException extends RuntimeException
         permits NotExecutedException, OutcomeUnknownException, RejectedException {
@@ -28,11 +28,14 @@ public abstract sealed class ConsortException extends RuntimeException
         this.detail = detail;
     }
 
-    /** What happened and what to do: the message without the reason or the error code. */
+    /**
+     * Returns a description of what happened and what to do. This is the exception's message without the leading reason
+     * or error code.
+     */
     public String detail() {
         return detail;
     }
 
-    /** The same failure as a value. */
+    /** Returns this failure as an {@code Outcome} value. */
     public abstract <T> Outcome.Failure<T> outcome();
 }

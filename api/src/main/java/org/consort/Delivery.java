@@ -13,7 +13,7 @@ public enum Delivery {
      */
     RELIABLE,
     /**
-     * Like {@link #RELIABLE}, and delivered in the group's total order. The message is an entry of the log, and is
+     * Like {@link #RELIABLE}, but also delivered in the group's total order. The message is an entry of the log, and is
      * acknowledged with a receipt.
      */
     ATOMIC

@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A message or request that a member has sent through a {@link Messenger}. Any thread may use it, also after the
- * receiver has returned.
+ * A received message or request that a member has sent through a {@link Messenger}. Any thread may use it, even after
+ * the receiver callback has returned.
  */
 @ProviderType
 public interface DirectMessage {
@@ -16,16 +16,16 @@ public interface DirectMessage {
         REJECTED_BY_RECEIVER
     }
 
-    /** The member that sent it. */
+    /** Returns the member that sent this message. */
     MemberId sender();
 
     /**
-     * The bytes. They belong to the receiver, which may keep and change them. Each call returns a buffer with its own
-     * position.
+     * Returns the payload. The bytes belong to the receiver, which may keep and modify them. Each call returns a buffer
+     * with its own position.
      */
     ByteBuffer payload();
 
-    /** Whether the sender waits for a {@link #reply}. */
+    /** Returns true if the sender waits for a {@link #reply}. */
     boolean isRequest();
 
     /**
@@ -38,8 +38,8 @@ public interface DirectMessage {
     void reply(ByteBuffer payload);
 
     /**
-     * Tells the sender that the message has had no effect. A message that is not a request can only be rejected by the
-     * receiver itself, before it returns.
+     * Reports to the sender that the message has had no effect. A message that is not a request can only be rejected
+     * from within the receiver callback, before the callback returns.
      *
      * @param why the detail of the sender's {@link RejectedException}; only the first 1,000 characters are sent
      * @throws IllegalStateException if the message was answered already

@@ -6,6 +6,6 @@ package org.consort;
  */
 public interface ErrorCode {
 
-    /** The name of the enum constant. It does not change in later versions. */
+    /** Returns the name of the enum constant. The name does not change in later versions. */
     String name();
 }

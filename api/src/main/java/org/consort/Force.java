@@ -1,6 +1,9 @@
 package org.consort;
 
-/** When an operator may force a change of the stack; see {@link GroupAdmin#changeStack(ProtocolStack, Force)}. */
+/**
+ * Specifies under which circumstances a change of the stack is forced; see {@link GroupAdmin#changeStack(ProtocolStack,
+ * Force)}.
+ */
 public enum Force {
     /** Force the change only if the protocol can no longer order messages at any reachable member. */
     IF_BLOCKED,

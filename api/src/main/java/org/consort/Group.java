@@ -14,17 +14,18 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A named set of members that share one log. Every member delivers the same entries in the same order, and views are
- * entries of that order, too. Members can also send each other {@linkplain Messenger direct messages}.
+ * A named set of members that share one log. Every member delivers the same entries in the same order, and membership
+ * changes (views) are entries of the same log. Members can also send each other {@linkplain Messenger direct messages}.
  *
- * <p>All methods may be called from any thread, and none blocks unless it says so. Futures of a group and of its models
- * complete on the group's callback thread, which also calls the listeners; a future that fails may be complete when the
- * call returns. Never wait for such a future in a callback, or in a function that is chained to another such future:
- * the future would have to complete on the thread that is waiting. {@code join} and {@code get} throw
- * {@link IllegalStateException} there. Chain on the future instead, or wait on another thread.
+ * <p>All methods may be called from any thread, and none blocks unless its documentation states otherwise. Futures of a
+ * group and of its models complete on the group's callback thread, which also calls the listeners; a future that fails
+ * may already be complete when the call returns. Never wait for such a future in a callback, or in a function that is
+ * chained to another such future: the future would have to complete on the thread that is waiting. {@code join} and
+ * {@code get} throw {@link IllegalStateException} on that thread. Chain on the future instead, or wait on another
+ * thread.
  *
- * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that says whether the request
- * was executed. {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with
+ * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that indicates whether the
+ * request was executed. {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with
  * {@link Outcome.Reason#NOT_A_MEMBER}: wait for {@link #joined} first.
  */
 @ProviderType
@@ -32,30 +33,30 @@ public interface Group extends Messenger {
 
     /** The state of a node in a group. */
     enum State {
-        /** Looking for members, or receiving the group's state. Requests fail. */
+        /** The node is looking for members, or is receiving the group's state. Requests fail. */
         JOINING,
-        /** In the view; submissions are ordered. */
+        /** The node is in the view, and its submissions are being ordered. */
         ACTIVE,
         /**
-         * In the view, but too few members can be reached to order anything, or a part of the stack is being replaced.
-         * Submissions are queued, and fail with {@code BUSY} when the queue is full.
+         * The node is in the view, but too few members can be reached to order anything, or a part of the stack is
+         * being replaced. Submissions are queued, and fail with {@code BUSY} when the queue is full.
          */
         BLOCKED,
         /**
-         * Out of the group, because it left or because of an error; {@link Group#stateDetail()} says which. This state
-         * is final.
+         * The node is no longer in the group, because it left or because of an error; {@link Group#stateDetail()} gives
+         * the reason. This state is final.
          */
         LEFT
     }
 
     /**
-     * Something that an operator has to know.
+     * A problem or warning that needs an operator's attention.
      *
      * @param message what happened, and what to do. Its wording may change, so programs should use the kind
      */
     record Condition(Kind kind, String message) {
 
-        /** The kinds, from the most urgent one. */
+        /** The kinds of condition, in order of decreasing urgency. */
         public enum Kind {
             /** This node is not {@link State#ACTIVE}. */
             UNAVAILABLE,
@@ -63,14 +64,20 @@ public interface Group extends Messenger {
             PROTOCOL_FAILED,
             /** This node can't write its log, or a rescue file. */
             DISK_FAILING,
-            /** A model distrusts this node's state, but no other member has one. */
+            /**
+             * A model no longer trusts this node's state, but no other member has a copy of the state that could
+             * replace it.
+             */
             STATE_DISTRUSTED,
             /**
              * A part of a model, such as the replica of a service, can't serve at this node. The node is not
              * {@linkplain Status#isReady ready}.
              */
             MODEL_FAILED,
-            /** Another group with this name is in reach, or a node whose log has diverged from that of this node. */
+            /**
+             * This node can reach a separate group with the same name, or a node whose log has diverged from this
+             * node's log.
+             */
             OTHER_GROUP,
             /**
              * The group has overwritten entries of this node's log that may have been acknowledged. The message names
@@ -82,32 +89,33 @@ public interface Group extends Messenger {
             /** A model refuses requests at this node, because its bundle is being replaced. */
             MODEL_MISSING,
             /**
-             * A part of a model does not serve yet, for example because it is loading its state. The node is not
-             * {@linkplain Status#isReady ready}.
+             * A part of a model is not serving requests yet, for example because it is loading its state. The node is
+             * not {@linkplain Status#isReady ready}.
              */
             MODEL_STARTING,
             /**
-             * This node has the name of a voter, or is about to become one, but its vote does not count: its log is not
-             * on disk, or it runs with another disk. The node serves requests, but is not {@linkplain Status#isReady
-             * ready}, because stopping another voter could block the group.
+             * This node has the name of a voter, or is about to become a voter, but its vote does not count: its log is
+             * not on disk, or it runs with another disk. The node serves requests, but is not
+             * {@linkplain Status#isReady ready}, because stopping another voter could block the group.
              */
             NOT_VOTING,
             /**
-             * A callback blocks at this node, or submissions wait for the callbacks of some member. The message names
-             * it.
+             * A callback is blocking on this node, or submissions are waiting for the slow callbacks of some member.
+             * The message names that member.
              */
             SLOW_CALLBACKS,
-            /** Writes are slowed down until a joiner has caught up, or a snapshot is written. */
+            /** Writes are throttled until a joiner has caught up or a snapshot has been written. */
             WRITES_THROTTLED,
-            /** A part of a model serves, but an operator has to act. The node is still ready. */
+            /** A part of a model still serves requests, but needs action from an operator. The node is still ready. */
             MODEL_DEGRADED,
             /** In an OSGi container, bundles still use the old classes of a Consort bundle that was replaced. */
             REFRESH_NEEDED,
-            /** This node is configured with another policy than the group has. */
+            /** This node's configured policy differs from the group's policy. */
             POLICY_DIFFERS,
             /**
-             * A change of this node's security settings or secrets has not taken effect: the edit is invalid or has to
-             * wait, or a peer denies the first secret. The links keep their previous level and secret.
+             * A change of this node's security settings or secrets has not taken effect: the edit is invalid or has
+             * been deferred, or a peer rejects the first secret of this node's keyring. The links keep their previous
+             * level and secret.
              */
             SECURITY_NOT_APPLIED,
             /** A voter is not in the view, or its log is not on disk. */
@@ -120,7 +128,7 @@ public interface Group extends Messenger {
             /** {@code security.transition} is set, so this node accepts links below its security level. */
             SECURITY_TRANSITION;
 
-            /** Whether a model may raise this kind. Only the host raises the other kinds. */
+            /** Returns true if a model may raise a condition of this kind. Only the host raises the other kinds. */
             public boolean isRaisedByModels() {
                 return this == MODEL_FAILED
                         || this == MODEL_STARTING
@@ -131,7 +139,8 @@ public interface Group extends Messenger {
     }
 
     /**
-     * What a node knows of its group. It may be out of date, so use it for monitoring, and not to decide who may act.
+     * A snapshot of the group's status as seen by one node. It may be out of date, so use it for monitoring, and not to
+     * decide which member may act.
      */
     final class Status {
 
@@ -185,22 +194,25 @@ public interface Group extends Messenger {
         }
 
         /**
-         * The member that decides the order; empty during an election, and unless this node is {@link State#ACTIVE}.
+         * Returns the member that decides the order of the log. The result is empty during an election, and whenever
+         * this node is not {@link State#ACTIVE}.
          */
         public Optional<MemberId> leader() {
             return leader;
         }
 
         /**
-         * The voters of a durable group, running or not. Empty for a group in memory, and until this node knows them.
+         * Returns the voters of a durable group, whether they are running or not. The list is empty for an in-memory
+         * group, and until this node has learned the voters.
          */
         public List<VoterId> voters() {
             return voters;
         }
 
         /**
-         * The voters that are not in the view, or whose logs are not on disk: they are still being written, or the disk
-         * is failing. The list may be out of date while this node is {@link State#JOINING}.
+         * Returns the voters that are not in the view, or whose logs are not on disk, either because the log is still
+         * being written or because the disk is failing. The list may be out of date while this node is
+         * {@link State#JOINING}.
          */
         public List<VoterId> missingVoters() {
             return missingVoters;
@@ -211,19 +223,23 @@ public interface Group extends Messenger {
             return versions;
         }
 
-        /** The conditions, the most urgent one first; empty if all is well. */
+        /** Returns the current conditions, the most urgent one first. The list is empty if there are no problems. */
         public List<Condition> conditions() {
             return conditions;
         }
 
-        /** Whether the group's state is in memory, and no other node in reach has it. */
+        /**
+         * Returns true if the group keeps its state only in memory, and no other reachable node has a copy of that
+         * state.
+         */
         public boolean hasLastCopy() {
             return hasLastCopy;
         }
 
         /**
-         * Backups in this node's data directory with state that the node has given up, and that the group may lack.
-         * Sorted by name. A file is listed until an operator removes it, also after a restart.
+         * Returns the rescue files in this node's data directory, sorted by name. A rescue file is a backup of state
+         * that this node has discarded and that the group may lack. A file is listed until an operator removes it, even
+         * after a restart.
          */
         public List<Path> rescueFiles() {
             return rescueFiles;
@@ -239,7 +255,7 @@ public interface Group extends Messenger {
             return threadSilence;
         }
 
-        /** Returns a copy without a leader, in another state and with other conditions. */
+        /** Returns a copy of this status that has the given state and conditions, and no leader. */
         @Provisional
         public Status withState(State other, List<Condition> why) {
             return new Status(
@@ -256,33 +272,36 @@ public interface Group extends Messenger {
                     threadSilence);
         }
 
-        /** Whether there is a condition of this kind. */
+        /** Returns true if there is a condition of the given kind. */
         public boolean has(Condition.Kind kind) {
             return conditions.stream().anyMatch(condition -> condition.kind() == kind);
         }
 
-        /** Whether no part of a model has failed or is still starting at this node, whatever the node's state is. */
+        /**
+         * Returns true if no part of any model has failed or is still starting on this node. The node's own state is
+         * not considered.
+         */
         public boolean areModelsReady() {
             return !has(Condition.Kind.MODEL_FAILED) && !has(Condition.Kind.MODEL_STARTING);
         }
 
         /**
-         * Whether a rolling restart may continue with the next node: this one is active, {@linkplain #areModelsReady
-         * its models are ready}, and it is not a {@linkplain Condition.Kind#NOT_VOTING missing voter}. It may have
-         * warnings.
+         * Returns true if a rolling restart may continue with the next node: this node is active,
+         * {@linkplain #areModelsReady its models are ready}, and it is not a {@linkplain Condition.Kind#NOT_VOTING
+         * missing voter}. A ready node may still have warnings.
          */
         public boolean isReady() {
             return state == State.ACTIVE && areModelsReady() && !has(Condition.Kind.NOT_VOTING);
         }
 
-        /** Whether this node is active, and has nothing to report. */
+        /** Returns true if this node is active and has no conditions to report. */
         public boolean isHealthy() {
             return state == State.ACTIVE && conditions.isEmpty();
         }
 
         /**
-         * How many more machines may fail at once, whichever they are, before the group blocks. 0 unless this node is
-         * active.
+         * Returns how many more machines, whichever they are, can fail at the same time without blocking the group.
+         * Returns 0 if this node is not active.
          */
         public int failureTolerance() {
             return state != State.ACTIVE
@@ -344,21 +363,23 @@ public interface Group extends Messenger {
     /** The group's name. */
     String name();
 
-    /** This node's identity in the group. A node that is declared dead while alive rejoins under a new incarnation. */
+    /**
+     * Returns this node's identity in the group. A node that is wrongly declared dead rejoins under a new incarnation.
+     */
     MemberId self();
 
     /** The state of this node in the group. */
     State state();
 
     /**
-     * The state of this node with its leader, voters and conditions. Programs should use this, and not parse
-     * {@link #stateDetail} or {@link #statistics}.
+     * Returns the state of this node together with the leader, the voters and the conditions. Programs should use this
+     * method instead of parsing {@link #stateDetail} or {@link #statistics}.
      */
     Status status();
 
     /**
-     * Why this node is in its state, as a message for operators: what happened, why, and what to do. Empty if there is
-     * nothing to report.
+     * Returns a message for operators that explains this node's current state: what happened, why, and what to do. The
+     * message is empty if there is nothing to report.
      */
     String stateDetail();
 
@@ -373,8 +394,8 @@ public interface Group extends Messenger {
     long epoch();
 
     /**
-     * Completes when this node is in the group's view for the first time, or with {@link NotExecutedException} if it
-     * leaves first.
+     * Returns a future that completes when this node is in the group's view for the first time. The future fails with
+     * {@link NotExecutedException} if the node leaves before then.
      */
     CompletableFuture<View> joined();
 
@@ -383,10 +404,10 @@ public interface Group extends Messenger {
      *
      * @param payload copied before the call returns; its position and limit are not changed
      * @param level the delivery guarantee
-     * @return the position in the log, once the message is certain to be delivered at every member of this and of all
-     *     later views. A message of level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not an entry of
-     *     the log: its receipt has the index of the entry before it. Fails with {@link NotExecutedException} or
-     *     {@link OutcomeUnknownException}
+     * @return the position in the log, once the message is certain to be delivered at every member of the current view
+     *     and of all later views. A message of level {@link Delivery#BEST_EFFORT} or {@link Delivery#RELIABLE} is not
+     *     an entry of the log: its receipt has the index of the entry before it. Fails with
+     *     {@link NotExecutedException} or {@link OutcomeUnknownException}
      */
     CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level);
 
@@ -397,11 +418,12 @@ public interface Group extends Messenger {
 
     /**
      * Submits a message at level {@link Delivery#ATOMIC} with an id for deduplication. Messages with the same id are
-     * delivered once, no matter how often or where they are submitted. The first one in the log is delivered, and all
-     * others are acknowledged with its receipt. It is therefore safe to submit a message again after
-     * {@link OutcomeUnknownException}, even at another member. The group remembers at least the last 131,072 ids.
+     * delivered once, no matter how often or where they are submitted. The first such message in the log is delivered,
+     * and the duplicates are acknowledged with the receipt of that first message. It is therefore safe to submit a
+     * message again after {@link OutcomeUnknownException}, even at another member. The group remembers at least the
+     * last 131,072 ids.
      *
-     * @param payload copied before the call returns; its position and limit are not changed. It is not compared:
+     * @param payload copied before the call returns; its position and limit are not changed. Payloads are not compared:
      *     messages with the same id count as the same message
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}
      * @return see {@link #submit(ByteBuffer, Delivery)}
@@ -411,7 +433,7 @@ public interface Group extends Messenger {
 
     /**
      * Returns the messenger for the direct messages of a subject. Each subject has its own receiver, so independent
-     * parts of an application can share a group. There is nothing to create or to close. Names that begin with
+     * parts of an application can share a group. A subject does not need to be created or closed. Names that begin with
      * {@code consort.} are reserved.
      *
      * @param name 1 to 64 characters of {@code [A-Za-z0-9._-]}
@@ -448,13 +470,13 @@ public interface Group extends Messenger {
     /**
      * Waits until reads of this member's state are linearizable. Completes when this member has delivered everything
      * that the group had acknowledged at any member before this call. This adds no entry to the log if the protocol
-     * supports it. Concurrent reads share the cost of one.
+     * supports it. Concurrent calls share the cost of a single read point.
      *
-     * @return the receipt of the last entry delivered here, after the messages up to that point. Fails with a
-     *     {@link NotExecutedException}: {@link Outcome.Reason#BUSY} if too many reads wait,
-     *     {@link Outcome.Reason#BLOCKED} if the group did not answer within {@code read.timeout.ms}, or
-     *     {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves it before the answer. A read
-     *     has no effect, so it is always safe to try again
+     * @return the receipt of the last entry delivered at this member. The future completes after the messages up to
+     *     that entry have been delivered. Fails with a {@link NotExecutedException}: {@link Outcome.Reason#BUSY} if too
+     *     many reads are waiting, {@link Outcome.Reason#BLOCKED} if the group did not answer within
+     *     {@code read.timeout.ms}, or {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves
+     *     it before the answer. A read has no effect, so it is always safe to try again
      */
     CompletableFuture<Receipt> readPoint();
 
@@ -465,20 +487,23 @@ public interface Group extends Messenger {
     Registration listen(GroupListener listener);
 
     /**
-     * Returns the API of the model of this type in this group, for example {@code org.consort.control.Control}. Returns
-     * the same object every time, starting when {@link Node#join} returns. It remains valid when this node is excluded
-     * and rejoins. Anything that is registered with it before this node is in the group takes effect from the first
-     * entry of the log. While this node is not in the group's view, requests fail with
-     * {@link Outcome.Reason#NOT_A_MEMBER}.
+     * Returns the API of the model of this type in this group, for example {@code org.consort.control.Control}. The
+     * object is available as soon as {@link Node#join} returns, and every call returns the same object. It remains
+     * valid when this node is excluded and rejoins. Anything that is registered with it before this node is in the
+     * group takes effect from the first entry of the log. While this node is not in the group's view, requests fail
+     * with {@link Outcome.Reason#NOT_A_MEMBER}.
      *
      * @throws IllegalArgumentException if this node does not have this model; the message lists the group's models
      */
     <T> T get(Class<T> type);
 
-    /** The stack of the epoch that this node is in. Before the node is in the group, the stack that is configured. */
+    /**
+     * Returns the stack of this node's current epoch. Until the node has joined the group, returns the configured
+     * stack.
+     */
     ProtocolStack stack();
 
-    /** The operations for operators: backups, changes of the stack and of the voters, and version levels. */
+    /** Returns the administrative operations: backups, changes of the stack and of the voters, and version levels. */
     GroupAdmin admin();
 
     /** The operations for modules that build on a group, such as models and add-ons. */
@@ -493,7 +518,8 @@ public interface Group extends Messenger {
      * Use it for work that must end before another member takes over. The group works as usual meanwhile. A crash or an
      * exclusion does not wait.
      *
-     * @param onLeave called once, with the time limit, on the thread that calls {@code leave}. It must not block
+     * @param onLeave called once, with the time limit as its argument, on the thread that calls {@code leave}. It must
+     *     not block
      * @throws NotExecutedException if {@code leave} has been called already
      */
     Registration delayLeave(Consumer<Duration> onLeave);

@@ -54,8 +54,8 @@ public final class GroupSettings {
     }
 
     /**
-     * Host settings by their own names, and protocol settings as {@code PROTOCOL.name}, for example
-     * {@code ring.resilience}.
+     * Returns all other settings. Host settings have no prefix, and protocol settings have the form
+     * {@code PROTOCOL.name}, for example {@code ring.resilience}.
      */
     public Map<String, String> settings() {
         return settings;

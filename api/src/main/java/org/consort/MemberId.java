@@ -32,7 +32,7 @@ public record MemberId(String name, long incarnation) implements Comparable<Memb
         return byName != 0 ? byName : Long.compare(incarnation, other.incarnation);
     }
 
-    /** True if the other is an earlier incarnation of the same node. */
+    /** Returns true if {@code other} is an earlier incarnation of the same node. */
     public boolean succeeds(MemberId other) {
         return name.equals(Objects.requireNonNull(other).name) && incarnation > other.incarnation;
     }

@@ -39,14 +39,17 @@ public final class Message {
         return level;
     }
 
-    /** The message's position in the log; for the levels outside the log, the position of the entry before it. */
+    /**
+     * Returns the message's position in the log. For the delivery levels that bypass the log, returns the position of
+     * the preceding entry.
+     */
     public Receipt receipt() {
         return receipt;
     }
 
     /**
-     * The bytes: read-only, and valid for as long as the listener needs them. Each call returns a buffer with its own
-     * position, so listeners do not affect each other.
+     * Returns the payload, which is read-only and remains valid for as long as the listener needs it. Each call returns
+     * a buffer with its own position, so listeners do not affect each other.
      */
     public ByteBuffer payload() {
         return payload.asReadOnlyBuffer();

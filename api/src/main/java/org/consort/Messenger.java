@@ -11,7 +11,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Sends messages and requests directly to members of a group. They bypass the log, so they also work while the group is
  * {@linkplain Group.State#BLOCKED blocked}. A {@link Group} is the messenger of its default subject, and
- * {@link Group#subject} returns others.
+ * {@link Group#subject} returns the messengers of other subjects.
  *
  * <pre>{@code
  * group.registerReceiver(request -> request.reply(UTF_8.encode("pong")));
@@ -19,15 +19,16 @@ import org.osgi.annotation.versioning.ProviderType;
  * }</pre>
  *
  * <p><b>Order.</b> Messages, requests and replies from one member to another are delivered in the order in which they
- * were sent, across all subjects. Those that were accepted have no gaps and no duplicates, even if a link breaks or the
+ * were sent, across all subjects. Accepted messages have no gaps and no duplicates, even if a link breaks or the
  * transport changes. They have no defined order relative to the entries of the log. On the callback thread, a message
- * comes after the {@link GroupListener#onView view} that adds its sender, and before the one that removes it.
+ * is delivered after the {@link GroupListener#onView view} that adds its sender, and before the view that removes it.
  *
- * <p><b>Flow control.</b> A member accepts more for another member while less than 8 MiB of earlier messages have not
- * completed. Each message counts as 128 bytes more than its size. Beyond that, and beyond 65,536 unanswered requests,
- * calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier future, and try again. A reply is dropped if 128 MiB
- * of that member's replies already wait for this node's callback thread. A message or reply has at most
- * {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may lower the last two limits.
+ * <p><b>Flow control.</b> A member accepts further messages to a recipient as long as less than 8 MiB of its earlier
+ * messages to that recipient are pending. Each message counts as 128 bytes more than its size. Beyond that limit, and
+ * beyond 65,536 unanswered requests, calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier future, and try
+ * again. A reply is dropped if 128 MiB of that member's replies already wait for this node's callback thread. A message
+ * or reply has at most {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may lower
+ * the last two limits.
  *
  * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. They copy the remaining bytes of a
  * payload before they return, and do not change its position. Receivers run and futures complete on the
@@ -36,7 +37,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Messenger {
 
-    /** The subject of a {@link Group}'s own methods. */
+    /** The subject that the messaging methods of a {@link Group} itself use. */
     String DEFAULT_SUBJECT = "default";
 
     /**
@@ -59,10 +60,10 @@ public interface Messenger {
      */
     Registration registerReceiver(Consumer<DirectMessage> receiver);
 
-    /** Addresses one incarnation of a member, which may be this node. */
+    /** Returns a handle for sending to one incarnation of a member, which may be this node. */
     Recipient to(MemberId member);
 
-    /** Addresses a member of a view. */
+    /** Returns a handle for sending to a member of a view. */
     default Recipient to(Member member) {
         return to(member.id());
     }
@@ -70,8 +71,8 @@ public interface Messenger {
     /**
      * Asks several members at the same time, as {@link Recipient#ask} does.
      *
-     * @return the reply or the failure of each member, in the order of {@code members}, when all are known. Fails only
-     *     with {@link Outcome.Reason#NOT_A_MEMBER}, if this node is not in the group at the time of the call
+     * @return the reply or the failure of each member, in the order of {@code members}, once all outcomes are known.
+     *     Fails only with {@link Outcome.Reason#NOT_A_MEMBER}, if this node is not in the group at the time of the call
      */
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
             Collection<MemberId> members, ByteBuffer payload, Duration timeout);
@@ -80,12 +81,13 @@ public interface Messenger {
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout);
 
     /**
-     * Asks one member of the current view, which may be this node (anycast). It is chosen at random, and suspected
-     * members come last. If a member has certainly not executed the request, for example because it has no receiver,
-     * another one is asked. So at most one member executes it.
+     * Asks one member of the current view, which may be this node (anycast). The member is chosen at random, and
+     * suspected members are tried last. If a member has certainly not executed the request, for example because it has
+     * no receiver, another member is asked. So at most one member executes it.
      *
      * @param timeout for all attempts together
-     * @return see {@link Recipient#ask}. If no member has executed the request, a {@link NotExecutedException}
+     * @return see {@link Recipient#ask}. Fails with a {@link NotExecutedException} if no member has executed the
+     *     request
      */
     CompletableFuture<ByteBuffer> askAny(ByteBuffer payload, Duration timeout);
 }

@@ -27,13 +27,13 @@ public interface Node extends AutoCloseable {
 
     /**
      * Joins a group, which it finds through the seeds. The node bootstraps the group if there are no seeds, or if it is
-     * the first of them and knows that none of the others is in the group. Returns immediately; see
+     * the first seed and has established that none of the other seeds is in the group. Returns immediately; see
      * {@link Group#joined()}.
      *
      * @param models the caller's own models for this group, in addition to those that are installed; every member of a
-     *     group must have the same ones
+     *     group must have the same models
      * @throws IllegalArgumentException for an unknown or invalid setting of the group, or of its transport, which opens
-     *     with the first group that uses it; names the most similar known setting
+     *     with the first group that uses it. The message names the most similar known setting
      * @throws java.io.UncheckedIOException if the transport can't open its port
      * @throws IllegalStateException if the node has already joined a group of this name
      */
@@ -46,9 +46,9 @@ public interface Node extends AutoCloseable {
     Optional<Group> group(String name);
 
     /**
-     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. By default, that
-     * takes at most 11 seconds, and up to five minutes more while a member that has failed is saving its state. If
-     * called from a group's callback, it returns immediately, and the node closes after the callback.
+     * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. With the default
+     * settings, closing takes at most 11 seconds, and up to five minutes more while a member that has failed is saving
+     * its state. If called from a group's callback, it returns immediately, and the node closes after the callback.
      */
     @Override
     void close();

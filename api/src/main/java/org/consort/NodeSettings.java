@@ -67,8 +67,8 @@ public final class NodeSettings {
     }
 
     /**
-     * The directory in which the node keeps its files, in a subdirectory with its name. If empty, the system property
-     * {@code consort.data} applies.
+     * Returns the data directory. The node keeps its files in a subdirectory that is named after the node. If the
+     * result is empty, the system property {@code consort.data} applies.
      */
     public Optional<Path> data() {
         return data;
@@ -96,14 +96,17 @@ public final class NodeSettings {
     }
 
     /**
-     * Returns a copy with or without the shutdown hook. The JVM runs all hooks at the same time. So turn it off, and
-     * close the node yourself, if your own hook or your framework uses a group during the shutdown.
+     * Returns a copy with or without the shutdown hook. The JVM runs all hooks at the same time. So disable this hook,
+     * and close the node yourself, if your own hook or your framework uses a group during the shutdown.
      */
     public NodeSettings shutdownHook(boolean enabled) {
         return new NodeSettings(name, properties, transports, enabled, data);
     }
 
-    /** Returns a copy with a data directory, which durable groups require. Nodes with different names can share one. */
+    /**
+     * Returns a copy with a data directory, which durable groups require. Nodes with different names can share a data
+     * directory.
+     */
     public NodeSettings data(Path directory) {
         return new NodeSettings(name, properties, transports, shutdownHook, Optional.of(directory));
     }

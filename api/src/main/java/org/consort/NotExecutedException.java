@@ -4,11 +4,11 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request was not executed, and never will be. It is safe to try again; {@link #isRetryable} says whether that can
- * help.
+ * The request was not executed, and never will be. It is safe to try again; {@link #isRetryable} indicates whether a
+ * retry can succeed.
  *
- * <p>With the reason {@link Outcome.Reason#BUSY} it has no stack trace, so that an overloaded node does not spend its
- * time on those.
+ * <p>With the reason {@link Outcome.Reason#BUSY} the exception has no stack trace, so that an overloaded node does not
+ * spend time creating stack traces.
  */
 public final class NotExecutedException extends ConsortException {
 
@@ -16,7 +16,7 @@ public final class NotExecutedException extends ConsortException {
 
     private final Outcome.Reason reason;
 
-    /** Creates an exception whose detail says what happened and what to do. */
+    /** Creates an exception whose detail describes what happened and what to do. */
     public NotExecutedException(Outcome.Reason reason, String detail) {
         this(reason, detail, null);
     }
@@ -33,8 +33,8 @@ public final class NotExecutedException extends ConsortException {
     }
 
     /**
-     * Whether the same request may succeed after a pause. Nothing succeeds once the group's state is
-     * {@link Group.State#LEFT}.
+     * Returns true if the same request may succeed when it is retried after a pause. No request succeeds once the
+     * group's state is {@link Group.State#LEFT}.
      */
     public boolean isRetryable() {
         return reason.isRetryable();

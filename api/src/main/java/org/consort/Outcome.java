@@ -23,10 +23,11 @@ public sealed interface Outcome<T> {
     /**
      * Returns a future that completes with the outcome of a request, on the same thread as the given future. It
      * completes exceptionally only if the request ends with an exception that is not a {@link ConsortException}, for
-     * example because it was cancelled. Cancelling the returned future, or letting it time out, does the same to the
-     * given one.
+     * example because it was cancelled. Cancelling the returned future, or letting it time out, also cancels or times
+     * out the given future.
      */
-    @SuppressWarnings("unchecked") // A future of T that is a Source is a Source of T.
+    // The cast is safe, because a future of T that implements Source is always a Source of T.
+    @SuppressWarnings("unchecked")
     static <T> CompletableFuture<Outcome<T>> of(CompletableFuture<T> request) {
         if (request instanceof Source<?> source) {
             return ((Source<T>) source).outcome();
@@ -54,9 +55,9 @@ public sealed interface Outcome<T> {
     /**
      * The request was executed.
      *
-     * @param receipt its position in the log; for a read, the position up to which the state includes the log. It is
-     *     {@link Receipt#NONE} for stack changes, services and jobs, and if {@link #of} was given a future that only
-     *     depends on the request's
+     * @param receipt the request's position in the log; for a read, the position of the last entry that is reflected in
+     *     the state that was read. It is {@link Receipt#NONE} for stack changes, services and jobs, and if {@link #of}
+     *     was given a future that is derived from the request's future, and not the request's future itself
      * @param value the result
      */
     record Done<T>(Receipt receipt, T value) implements Outcome<T> {}
@@ -131,38 +132,44 @@ public sealed interface Outcome<T> {
         }
     }
 
-    /** <b>For implementers of models only.</b> A future that has its outcome available, including the receipt. */
+    /**
+     * <b>For implementers of models only.</b> Implemented by a future that can supply the full outcome of its request,
+     * including the receipt.
+     */
     interface Source<T> {
 
-        /** The future of the outcome. Users call {@link Outcome#of}. */
+        /** Returns a future that completes with the outcome. Applications call {@link Outcome#of} instead. */
         CompletableFuture<Outcome<T>> outcome();
     }
 
     /** Why a request was not executed. */
     enum Reason {
-        /** A limit is reached, because the group is slower than its submitters. Try again later. */
+        /**
+         * A limit has been reached, because requests are submitted faster than the group can process them. Try again
+         * later.
+         */
         BUSY,
         /** Too few members can be reached to find out in time whether this member is up to date. Try again later. */
         BLOCKED,
         /** The payload is larger than the group's limit. */
         TOO_LARGE,
         /**
-         * The node is not in the group yet, or no longer. Try again later, unless the group's state is
+         * The node has not joined the group yet, or is no longer in it. Try again later, unless the group's state is
          * {@link Group.State#LEFT}.
          */
         NOT_A_MEMBER,
         /** The group, the model or the addressed part of it does not exist. */
         NO_SUCH_TARGET,
-        /** The request can't be accepted as it is. The message says why. */
+        /** The request can't be accepted in its current form. The detail message explains why. */
         REFUSED;
 
-        /** Whether the same request may succeed after a pause. */
+        /** Returns true if the same request may succeed when it is retried after a pause. */
         public boolean isRetryable() {
             return this == BUSY || this == BLOCKED || this == NOT_A_MEMBER;
         }
     }
 
-    /** Whether the request was executed. */
+    /** Returns true if the request is known to have been executed. */
     default boolean isDone() {
         return this instanceof Done;
     }
@@ -172,7 +179,7 @@ public sealed interface Outcome<T> {
         return this instanceof Rejected<T> rejected ? Optional.of(rejected.errorCode()) : Optional.empty();
     }
 
-    /** Whether the model has rejected the request with this error code. */
+    /** Returns true if the model has rejected the request with the given error code. */
     default boolean isRejected(ErrorCode code) {
         return rejection().equals(Optional.of(code));
     }
@@ -189,18 +196,18 @@ public sealed interface Outcome<T> {
         throw ((Failure<T>) this).exception();
     }
 
-    /** The same outcome, with this function applied to its result if it has one. */
+    /** Returns this outcome with the given function applied to its result. A failure is returned unchanged. */
     default <R> Outcome<R> map(Function<? super T, ? extends R> function) {
         return this instanceof Done<T> done ? new Done<>(done.receipt(), function.apply(done.value())) : asFailure();
     }
 
     /**
-     * <b>For implementers of models only.</b> The same failure with another result type, for a request that depended on
-     * this one.
+     * <b>For implementers of models only.</b> Returns this failure with another result type, so that it can be the
+     * outcome of a request that depended on this request.
      *
      * @throws IllegalStateException if this request was executed
      */
-    @SuppressWarnings("unchecked") // A failure holds no T.
+    @SuppressWarnings("unchecked") // The cast is safe, because a failure contains no value of type T.
     default <R> Failure<R> asFailure() {
         if (isDone()) {
             throw new IllegalStateException("the request was executed");

@@ -11,7 +11,7 @@ public final class OutcomeUnknownException extends ConsortException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception whose detail says what happened and what to do. */
+    /** Creates an exception whose detail describes what happened and what to do. */
     public OutcomeUnknownException(String detail) {
         this(detail, null);
     }

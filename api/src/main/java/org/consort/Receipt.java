@@ -3,7 +3,7 @@ package org.consort;
 /**
  * The position of an operation in the log. Within one {@linkplain View#timeline timeline} of a group, a later operation
  * has a greater receipt. A group that is bootstrapped again starts a new log, so store a receipt together with its
- * timeline. The database's revisions and fencing tokens need none.
+ * timeline. The database's revisions and fencing tokens can be compared without a timeline.
  *
  * @param epoch the epoch that ordered the operation
  * @param index index of its entry

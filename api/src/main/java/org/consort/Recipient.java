@@ -27,9 +27,9 @@ public interface Recipient {
     /**
      * Sends a message that needs no reply.
      *
-     * @return completes when the member's receiver has returned. Its outcome is unknown if the member is unreachable
-     *     for five times {@code suspicion.timeout.ms}. Wait for that before this node leaves the group, or the message
-     *     may be lost
+     * @return completes when the member's receiver has returned. The outcome is unknown if the member is unreachable
+     *     for five times {@code suspicion.timeout.ms}. Wait for the future before this node leaves the group, or the
+     *     message may be lost
      */
     CompletableFuture<Void> send(ByteBuffer payload);
 

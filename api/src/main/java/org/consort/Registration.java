@@ -1,6 +1,9 @@
 package org.consort;
 
-/** A handle that cancels a registration when it is closed. Closing it again has no effect. */
+/**
+ * A handle for something that was registered, such as a listener. Closing the handle cancels the registration. Closing
+ * it again has no effect.
+ */
 public interface Registration extends AutoCloseable {
     @Override
     void close();

@@ -11,10 +11,10 @@ public final class RejectedException extends ConsortException {
 
     private static final long serialVersionUID = 1L;
 
-    @SuppressWarnings("serial") // Error codes are enum constants.
+    @SuppressWarnings("serial") // Error codes are enum constants, so they are serializable.
     private final ErrorCode errorCode;
 
-    /** Creates an exception whose detail says what happened and what to do. */
+    /** Creates an exception whose detail describes what happened and what to do. */
     public RejectedException(ErrorCode errorCode, String detail) {
         this(errorCode, detail, null);
     }

@@ -2,16 +2,18 @@ package org.consort;
 
 import java.util.Locale;
 
-/** How a link between two nodes is protected, apart from TLS. The constants are ordered from weakest to strongest. */
+/**
+ * How a link between two nodes is protected, independently of TLS. The constants are ordered from weakest to strongest.
+ */
 public enum SecurityLevel {
     /** Any node that can reach the port may join the group. */
     NONE,
     /** Both ends prove that they know a secret of the group, and frames are protected against tampering. */
     AUTHENTICATED,
-    /** In addition, frames are encrypted. */
+    /** Like {@code AUTHENTICATED}, and frames are also encrypted. */
     ENCRYPTED;
 
-    /** Whether this level gives less protection than the other level. */
+    /** Returns true if this level gives less protection than the other level. */
     public boolean isWeakerThan(SecurityLevel other) {
         return compareTo(other) < 0;
     }

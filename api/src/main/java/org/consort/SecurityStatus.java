@@ -3,14 +3,16 @@ package org.consort;
 import java.util.List;
 
 /**
- * How one node protects a group. Security is local configuration, so other members may report other values. Immutable.
+ * The security settings of one node for a group, and the actual protection of its links. Security is local
+ * configuration, so other members may report other values. Immutable.
  *
  * @param level the setting {@code security}
  * @param minimum the weakest level that this node accepts: {@code security.transition} if it is set, and otherwise
  *     {@code security}
  * @param isProtected whether a node needs a secret to take part in the group. It is false while this node, or a member
  *     that it has connected to, accepts {@link SecurityLevel#NONE}
- * @param secrets the names of the secrets that this node accepts. It dials with the first secret
+ * @param secrets the names of the secrets that this node accepts. The node uses the first secret for the connections
+ *     that it opens
  * @param links the links that are up, sorted by peer
  */
 @Provisional
@@ -27,8 +29,9 @@ public record SecurityStatus(
      * A one-way link between this node and a peer.
      *
      * @param transport the name of the transport, for example {@code tcp}
-     * @param isOutgoing whether this node has dialled the link, and sends on it
-     * @param secret the name that the link's secret has in this node's file; empty at {@link SecurityLevel#NONE}
+     * @param isOutgoing whether this node has opened the link, and sends on it
+     * @param secret the name that the link's secret has in this node's secrets file; empty at
+     *     {@link SecurityLevel#NONE}
      */
     public record Link(MemberId peer, String transport, boolean isOutgoing, SecurityLevel level, String secret) {}
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The group runs on the requested stack. */
+/** The result of a successful stack change, after which the group runs on the requested stack. */
 public final class StackChangeResult {
 
     private final long epoch;
@@ -37,9 +37,10 @@ public final class StackChangeResult {
     }
 
     /**
-     * Names of the members and voters that a forced change could not reach, or whose log a faulty protocol could not
-     * read; otherwise empty. Entries after {@code lastIndex} that only they had are no longer in the log, even if they
-     * were acknowledged. Members that return keep those entries, in their logs on disk or in rescue files.
+     * Returns the names of the members and voters that a forced change could not reach, or whose log could not be read
+     * because of a faulty protocol. The list is empty for a change that was not forced. Entries after {@code lastIndex}
+     * that only these members had are no longer in the group's log, even if they were acknowledged. When such a member
+     * returns, it keeps those entries in its log on disk or in a rescue file.
      */
     public List<String> missing() {
         return missing;

@@ -39,7 +39,7 @@ public final class Statistics {
         return values.keySet();
     }
 
-    /** Whether there is a value with this name, of any type. */
+    /** Returns true if there is a value of any type with this name. */
     public boolean has(String name) {
         return values.containsKey(name);
     }
@@ -117,12 +117,12 @@ public final class Statistics {
     }
 
     /**
-     * How many durations have fallen into each of several buckets.
+     * A distribution of measured durations, as a count for each of several buckets.
      *
      * @param unit the unit of the bounds: microseconds or milliseconds
      * @param bounds the exclusive upper bounds of the buckets, in ascending order
      * @param counts the number of durations in each bucket, not cumulative. There is one more count than there are
-     *     bounds, for the durations that reach the last bound
+     *     bounds, for the durations that are at least as long as the last bound
      */
     public record Histogram(TimeUnit unit, List<Long> bounds, List<Long> counts) {
 

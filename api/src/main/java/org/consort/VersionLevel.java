@@ -1,8 +1,8 @@
 package org.consort;
 
 /**
- * Which operations of a module a group may use. A level is the minor number of a wire version. See
- * {@link GroupAdmin#raiseVersionLevels}.
+ * The version level of a module, which determines the operations of that module that a group may use. A level is the
+ * minor number of a wire version. See {@link GroupAdmin#raiseVersionLevels}.
  *
  * @param module the name of a model, or {@link #HOST}
  * @param level the group's level, or {@link #NONE}
@@ -10,12 +10,12 @@ package org.consort;
  */
 public record VersionLevel(String module, int level, int installed) {
 
-    /** The name of the module that is not a model. */
+    /** The module name of the host, which is the only module that is not a model. */
     public static final String HOST = "host";
 
     /**
-     * The level of a model that was installed after the group was bootstrapped. It accepts no entries until the levels
-     * are raised.
+     * The level of a model that was installed after the group was bootstrapped. Such a model accepts no entries until
+     * the levels are raised.
      */
     public static final int NONE = -1;
 }

@@ -9,9 +9,9 @@ import java.util.Optional;
  * <p>Two members that install a view with the same {@code timeline} and {@code number} install the same view, after the
  * same deliveries.
  *
- * @param timeline identifies the continuous history that this view belongs to. A new one is chosen when the group is
- *     bootstrapped, and again when a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so two
- *     parts never have the same timeline by accident.
+ * @param timeline identifies the continuous history that this view belongs to. A new timeline is chosen when the group
+ *     is bootstrapped, and again when a part of the group continues under {@link Policy#LAST_SURVIVOR} or by force, so
+ *     two parts never have the same timeline by accident.
  * @param number 1 for the bootstrap node's view, and incremented for each later view
  * @param index index of the view's entry in the log
  * @param policy decides which members may form the next view
@@ -30,11 +30,11 @@ public record View(
 
     /** Decides which members may form the next view. */
     public enum Policy {
-        /** A majority of the last view, in which members proven dead do not count. */
+        /** The members must be a majority of the last view. Members that are proven dead are not counted. */
         MAJORITY,
-        /** Any remaining members. The two parts of a partition both continue, and merge later. */
+        /** Any surviving members may form the next view. Both sides of a partition continue, and merge later. */
         LAST_SURVIVOR,
-        /** A majority of the configured names. */
+        /** The members must be a majority of a fixed, configured list of names. */
         STATIC
     }
 
@@ -61,7 +61,7 @@ public record View(
         return -1;
     }
 
-    /** Whether this member is in the view. */
+    /** Returns true if the given member is in this view. */
     public boolean contains(MemberId id) {
         return rankOf(id) >= 0;
     }
@@ -77,10 +77,11 @@ public record View(
     }
 
     /**
-     * How many of these members may fail at once without a report of their deaths, so that the others still continue.
+     * Returns how many members of this view can fail at the same time, without crash reports, while the remaining
+     * members can still continue.
      *
-     * @param voters those of a durable group; empty if the policy decides
-     * @param missing the voters that don't count even if they are members
+     * @param voters the voters of a durable group; empty if the policy decides
+     * @param missing the voters that are not counted even if they are in the view
      */
     public int failureTolerance(List<VoterId> voters, List<VoterId> missing) {
         long spare;

@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Identifies a voter of a durable group. A vote belongs to a disk: a node keeps it across restarts, and does not have
- * it with another disk.
+ * Identifies a voter of a durable group. A vote is tied to a disk: a node keeps its vote across restarts, but has no
+ * vote if it starts with another disk.
  *
  * @param name the name of the node
  * @param disk the incarnation of the member that first wrote the group's log to that disk
@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 public record VoterId(String name, long disk) {
 
     /**
-     * The {@linkplain Member#properties property} that has a member's disk in hexadecimal. A member that starts with an
-     * empty disk lacks it.
+     * The {@linkplain Member#properties property} that holds the ID of a member's disk, in hexadecimal. A member that
+     * starts with an empty disk does not have this property.
      */
     public static final String DISK_PROPERTY = "consort.disk";
 
@@ -29,7 +29,7 @@ public record VoterId(String name, long disk) {
         Names.check("voter name", name);
     }
 
-    /** The identity under which a member votes, if it has a vote. */
+    /** Returns the identity under which the member votes, if it is a voter. */
     public static VoterId of(Member member) {
         String disk = member.properties().getOrDefault(DISK_PROPERTY, "");
         return new VoterId(
@@ -39,7 +39,7 @@ public record VoterId(String name, long disk) {
                         : member.id().incarnation());
     }
 
-    /** The member of a view that runs on this disk. */
+    /** Returns the member of the view that has this voter's name and disk, if there is one. */
     public Optional<Member> memberOf(View view) {
         return view.member(name).filter(member -> of(member).equals(this));
     }

@@ -23,7 +23,7 @@ import org.consort.spi.CallbackFuture;
 import org.consort.spi.ValueFuture;
 import org.junit.jupiter.api.Test;
 
-/** Outcomes and exceptions are two forms of the same information. */
+/** Tests the conversion between outcomes and exceptions, which carry the same information. */
 class OutcomeTest {
 
     private static final Receipt RECEIPT = new Receipt(1, 5);
@@ -120,7 +120,8 @@ class OutcomeTest {
 
     @Test
     void cancel_after_the_source_has_completed_fails_and_the_caller_gets_the_result() {
-        // The stage that was added last runs first, before the view is updated.
+        // The stage that was added last runs first, so this stage runs before the result is propagated to the caller's
+        // future.
         CompletableFuture<Boolean> hasResult = source.thenApply(granted -> !view.cancel(false) && view.isDone());
 
         source.complete(new Outcome.Done<>(RECEIPT, "a lock"));

@@ -18,7 +18,7 @@ module org.consort.etcd {
     requires io.netty.transport;
     requires static org.jspecify;
 
-    // gRPC and Protobuf are automatic modules, which can't require what they use.
+    // gRPC and Protobuf are automatic modules, which cannot declare their own dependencies, so those are required here.
     requires com.google.common;
     requires io.netty.resolver;
     requires io.netty.transport.unix.common;

@@ -18,9 +18,12 @@ public enum CollectiveError implements ErrorCode {
     MISMATCH,
     /** The communicator has failed, and its mode is {@link FailureMode#ABORT}. */
     ABORTED,
-    /** The communicator runs without this member, and its mode takes no spares. */
+    /** The communicator has already started without this member, and its failure mode does not allow spares. */
     ALREADY_STARTED,
-    /** This member was a spare, and all members with a rank have closed the communicator or are lost. */
+    /**
+     * This member was a spare and is no longer needed, because all members with a rank have closed the communicator or
+     * have failed.
+     */
     ENDED,
     /** The group has 1,024 communicators already. */
     TOO_MANY

@@ -44,8 +44,8 @@ public interface Collectives {
     CompletableFuture<Communicator> join(String name, int size, FailureMode mode);
 
     /**
-     * Says for each communicator of the group, by name, which members it waits for. Use it to find out why a call does
-     * not complete.
+     * Returns a description of each communicator of the group, by name, that lists the members that the communicator is
+     * waiting for. Use it to find out why a call does not complete.
      */
     CompletableFuture<Map<String, String>> status();
 }

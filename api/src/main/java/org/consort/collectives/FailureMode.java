@@ -5,9 +5,9 @@ package org.consort.collectives;
  * Dongarra, 2000).
  */
 public enum FailureMode {
-    /** Closes the gap: the remaining members keep their order, and get the ranks from 0 on. */
+    /** Removes the rank. The remaining members keep their order, and are renumbered from 0. */
     SHRINK,
-    /** Leaves the rank empty, so all other ranks and the size stay the same. Operations skip it. */
+    /** Leaves the rank empty, so all other ranks and the size stay the same. Operations skip the empty rank. */
     BLANK,
     /** Waits for another member to {@linkplain Collectives#join join}, and gives it the rank. */
     REBUILD,

@@ -9,7 +9,11 @@ import org.consort.Provisional;
 import org.consort.internal.Utf8;
 import org.jspecify.annotations.Nullable;
 
-/** A change to submit to the group. */
+/**
+ * A request to change the local state of the group's members in a coordinated way. It is submitted with
+ * {@code Control.submit}, and specifies the change type, the argument, the target members, the commit rule and a
+ * timeout.
+ */
 public final class Change {
 
     /** The longest argument, in bytes. */
@@ -28,7 +32,7 @@ public final class Change {
     /**
      * Checks the limits.
      *
-     * @throws IllegalArgumentException if a limit is exceeded; the message says which
+     * @throws IllegalArgumentException if a limit is exceeded; the message names the limit
      */
     @Provisional
     public Change(
@@ -82,7 +86,10 @@ public final class Change {
         return timeout;
     }
 
-    /** Whether to eject members whose result differs from the majority's; applies only to deterministic types. */
+    /**
+     * Returns true if members whose result differs from the majority's result are ejected. This applies only to
+     * deterministic change types.
+     */
     public boolean ejectOnMismatch() {
         return ejectOnMismatch;
     }

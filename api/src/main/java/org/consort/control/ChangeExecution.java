@@ -7,7 +7,7 @@ import org.consort.Provisional;
 import org.consort.Receipt;
 import org.jspecify.annotations.Nullable;
 
-/** A change as its handler sees it. */
+/** The information about a change that is passed to its handler. */
 public final class ChangeExecution {
 
     private final String type;
@@ -15,7 +15,7 @@ public final class ChangeExecution {
     private final Receipt receipt;
     private final MemberId origin;
 
-    /** Takes a view of the argument. */
+    /** Creates an instance with a read-only view of the argument. The bytes are not copied. */
     @Provisional
     public ChangeExecution(String type, ByteBuffer argument, Receipt receipt, MemberId origin) {
         Objects.requireNonNull(receipt);
@@ -30,12 +30,15 @@ public final class ChangeExecution {
         return type;
     }
 
-    /** The submitter's argument; read-only, each call returns a new view. */
+    /** Returns the submitter's argument. Each call returns a new read-only view of the buffer. */
     public ByteBuffer argument() {
         return argument.duplicate();
     }
 
-    /** Position of the change in the log; unique, so a handler can use it as the key for what it prepared. */
+    /**
+     * Returns the position of the change in the log. The position is unique, so a handler can use it as the key for the
+     * state that it has prepared for this change.
+     */
     public Receipt receipt() {
         return receipt;
     }

@@ -4,10 +4,11 @@ import java.nio.ByteBuffer;
 import java.util.Set;
 
 /**
- * Executes changes in two steps. Called on the group's worker threads, so it may block.
+ * Executes changes in two steps: prepare, and then commit or rollback. The methods are called on the group's worker
+ * threads, so they may block.
  *
- * <p>Calls for conflicting changes come one after another, in the order of the log, and each sees the effects of those
- * before it. Changes of one type conflict, unless they have disjoint {@link #resources}. Calls for changes that don't
+ * <p>Calls for conflicting changes are made one at a time, in log order, and each call sees the effects of the earlier
+ * calls. Changes of one type conflict, unless they have disjoint {@link #resources}. Calls for changes that don't
  * conflict may run concurrently. {@link #snapshot} and {@link #restore} never run concurrently with another call.
  */
 public non-sealed interface ChangeHandler extends Handler {
@@ -23,8 +24,8 @@ public non-sealed interface ChangeHandler extends Handler {
     ByteBuffer prepare(ChangeExecution execution) throws Exception;
 
     /**
-     * Makes the change permanent. Called at every member, target or not. Use only the execution and the decision's
-     * results: a member that joined in the meantime has not prepared the change. Must not fail.
+     * Makes the change permanent. Called at every member, whether or not it was a target. Use only the execution and
+     * the decision's results: a member that joined in the meantime has not prepared the change. Must not fail.
      */
     default void commit(ChangeExecution execution, Decision decision) {}
 
@@ -33,23 +34,23 @@ public non-sealed interface ChangeHandler extends Handler {
      * {@code commit} or {@code rollback} on the same handler, unless the process ends. Must not fail.
      *
      * <p>A handler can't wait for the decision if it is closed, if its member leaves or rejoins, or if the model's
-     * bundle is updated. It then rolls back with a local decision that has no results. The group may still commit the
-     * change, and this member then gets it like one that was not a target.
+     * bundle is updated. In these cases, this method is called with a local decision that has no results. The group may
+     * still commit the change, and this member then receives the commit as if it had not been a target.
      */
     default void rollback(ChangeExecution execution, Decision decision) {}
 
     /**
-     * Whether all targets must produce the same result. A result that differs from the majority's is reported as
-     * {@link Result.Kind#DIVERGED}.
+     * Returns true if all targets must produce the same result. A result that differs from the majority's result is
+     * reported as {@link Result.Kind#DIVERGED}.
      */
     default boolean deterministic() {
         return false;
     }
 
     /**
-     * Returns the names of the resources that a change touches. Called at the member that submits it. Changes conflict
-     * if they have a name in common, even if their types differ. An empty set means that the change conflicts with all
-     * changes of its type.
+     * Returns the names of the resources that a change touches. Called at the member that submits the change. Two
+     * changes conflict if they have a resource name in common, even if their types differ. An empty set means that the
+     * change conflicts with all changes of its type.
      *
      * @return at most 16 names of at most 64 characters
      */

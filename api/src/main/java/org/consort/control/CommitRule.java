@@ -37,7 +37,7 @@ public sealed interface CommitRule {
     }
 
     /**
-     * Lets a {@link DecisionFunction} decide. At least one member must have registered it.
+     * Lets a {@link DecisionFunction} decide. At least one member must have registered the function.
      *
      * @param name the name given to {@link Control#register(String, DecisionFunction)}
      */

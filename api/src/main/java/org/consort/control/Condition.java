@@ -14,13 +14,13 @@ import org.consort.Provisional;
  * not        "not" not | "(" condition ")" | key | key "=" value
  * }</pre>
  *
- * <p>A key alone tests whether the member has the property. {@code name} is the member's name, unless it has a property
- * of that name. Keys and values are words of letters, digits and {@code . _ - : / @ +}, or anything in single quotes,
- * with quotes doubled.
+ * <p>A key alone tests whether the member has the property. The key {@code name} refers to the member's name, unless
+ * the member has a property called {@code name}. Keys and values are words of letters, digits and {@code . _ - : / @
+ * +}, or anything in single quotes, with quotes doubled.
  */
 public sealed interface Condition {
 
-    /** The longest text, in characters. */
+    /** The maximum length of a condition's text, in characters. */
     int TEXT_LIMIT = 1 << 10;
 
     /** How deep conditions may nest. */
@@ -56,7 +56,7 @@ public sealed interface Condition {
         }
     }
 
-    /** All parts hold. */
+    /** A conjunction, which holds if all of its parts hold. */
     @Provisional
     record And(List<Condition> parts) implements Condition {
         /** Copies the list. */
@@ -75,7 +75,7 @@ public sealed interface Condition {
         }
     }
 
-    /** At least one part holds. */
+    /** A disjunction, which holds if at least one of its parts holds. */
     @Provisional
     record Or(List<Condition> parts) implements Condition {
         /** Copies the list. */
@@ -94,7 +94,7 @@ public sealed interface Condition {
         }
     }
 
-    /** The part doesn't hold. */
+    /** A negation, which holds if its part does not hold. */
     @Provisional
     record Not(Condition part) implements Condition {
         @Override
@@ -114,7 +114,8 @@ public sealed interface Condition {
     /**
      * Parses a condition.
      *
-     * @throws IllegalArgumentException if the text is invalid; the message says where, and what was expected there
+     * @throws IllegalArgumentException if the text is invalid; the message gives the position of the error and what was
+     *     expected there
      */
     static Condition parse(String text) {
         return new ConditionParser(text).read();

@@ -30,7 +30,10 @@ final class ConditionParser {
         return condition;
     }
 
-    /** A key or value as written in a text: quoted if it would not be read as one word. */
+    /**
+     * Formats a key or value for the text form of a condition. The result is quoted if the parser would not read the
+     * plain string as one word.
+     */
     static String word(String plain) {
         boolean simple =
                 !plain.isEmpty() && plain.chars().allMatch(ConditionParser::inWord) && !KEYWORDS.contains(plain);

@@ -15,10 +15,10 @@ import org.osgi.annotation.versioning.ProviderType;
  * on their results. Its {@link CommitRule} then decides whether all members commit it or roll it back, and the decision
  * is added to the history. Every change is decided at the latest when its timeout expires.
  *
- * <p>Get it with {@code group.get(Control.class)}. The object remains valid until the node leaves the group. Handlers
- * may be registered and closed at any time: a member without a handler keeps the type's state for a later one. Handlers
- * and rules stay registered when this node is declared dead and rejoins. They apply from the first change that the new
- * incarnation sees, after a {@link Handler#restore}.
+ * <p>Get an instance with {@code group.get(Control.class)}. The object remains valid until the node leaves the group.
+ * Handlers may be registered and closed at any time: a member without a handler keeps the type's state for a handler
+ * that is registered later. Handlers and rules stay registered when this node is declared dead and rejoins. They apply
+ * from the first change that the new incarnation sees, after a {@link Handler#restore}.
  *
  * <p>While this node is not in the group's view, submissions fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER};
  * while the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Handlers stay registered
@@ -32,11 +32,13 @@ public interface Control {
      * the node rejoins. If the group has changed the type's state before, the handler first gets that state
      * ({@link Handler#restore}) and the changes committed since.
      *
-     * <p>Closing waits until the handler has had its queued calls, a {@link ChangeHandler#rollback} for each undecided
-     * change that it has prepared, and a last {@link Handler#snapshot}, from which the next handler continues. You may
-     * then clear its state. The wait ends after 5 s; the next handler then restores the last checkpoint, and gets the
-     * changes since then again. Within a call for the same type, or of any {@link InlineHandler}, closing does not
-     * wait, and the last snapshot is the state that this call leaves.
+     * <p>Closing the registration waits until the handler has received its queued calls, a
+     * {@link ChangeHandler#rollback} for each undecided change that it has prepared, and a last
+     * {@link Handler#snapshot}, from which the next handler continues. You may then clear the handler's state. The wait
+     * times out after 5 s. In that case, the next handler is restored from the last checkpoint, and the changes since
+     * that checkpoint are replayed. If the registration is closed from within a handler call for the same type, or from
+     * within any {@link InlineHandler}, closing does not wait, and the last snapshot is taken after that call has
+     * returned.
      *
      * @param type 1 to 64 characters of {@code [A-Za-z0-9._-]}; names that begin with {@code consort.} are reserved
      * @throws IllegalArgumentException if the name is invalid
@@ -65,15 +67,16 @@ public interface Control {
     CompletableFuture<Decision> submit(Change change);
 
     /**
-     * Compares the histories of all members at one log position, without blocking other changes. The decision has each
-     * member's head as its result; a member whose head differs has {@link Result.Kind#DIVERGED}.
+     * Compares the histories of all members at one log position, without blocking other changes. In the returned
+     * decision, each member's result is the head of its history. The result of a member whose head differs has the kind
+     * {@link Result.Kind#DIVERGED}.
      */
     @Provisional
     CompletableFuture<Decision> compareHeads();
 
     /**
      * Returns the current history at this member. Its head covers all changes, but only recent records are retained. A
-     * node that rejoins shows the last history that it knew, until it has adopted the group's state. It is empty before
+     * rejoining node returns its previous history until it has adopted the group's state. The history is empty before
      * the node has joined.
      */
     @Provisional

@@ -14,7 +14,7 @@ import org.consort.Receipt;
  */
 public record Decision(Receipt receipt, long decidedAt, Status status, List<Result> results) {
 
-    /** Whether a change was committed. */
+    /** How a change was decided. */
     public enum Status {
         /** The rule was met; all members commit. */
         COMMITTED,

@@ -2,7 +2,10 @@ package org.consort.control;
 
 import java.util.List;
 
-/** Decides a change from the results of all targets. Called on a worker thread. */
+/**
+ * A custom commit rule that decides, from the results of all targets, whether a change is committed. Called on a worker
+ * thread.
+ */
 @FunctionalInterface
 public interface DecisionFunction {
 

@@ -5,14 +5,14 @@ import java.nio.ByteBuffer;
 /** Executes the changes of one type at a member, and owns the state that they modify. */
 public sealed interface Handler permits ChangeHandler, InlineHandler {
 
-    /** An empty state or result. */
+    /** An empty buffer, for use as an empty state or an empty result. */
     ByteBuffer EMPTY = ByteBuffer.allocate(0).asReadOnlyBuffer();
 
     /**
      * Returns the state for joiners, checkpoints and the next handler. It must contain all committed changes, and no
      * change that is only prepared. Called on the same threads as the other methods; must not take long.
      *
-     * @return at most 64 MiB; copied
+     * @return the state, at most 64 MiB; the caller copies the buffer
      */
     default ByteBuffer snapshot() {
         return EMPTY;

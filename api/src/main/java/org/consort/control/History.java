@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.Provisional;
 
 /**
- * A snapshot of the group's linear history of changes, as one member knows it.
+ * A snapshot of the group's linear history of changes, as seen by one member.
  *
  * @param head the count and hash of all decided changes, including those whose records were discarded
  * @param records the most recent records, oldest first, without gaps up to the head
@@ -20,10 +20,10 @@ public record History(HistoryHead head, List<HistoryRecord> records) {
         /** The histories are identical. */
         record Same() implements Comparison {}
 
-        /** This history contains the other one, and this many more records. */
+        /** This history contains the other history, followed by {@code byRecords} more records. */
         record Ahead(long byRecords) implements Comparison {}
 
-        /** The other history contains this one, and this many more records. */
+        /** The other history contains this history, followed by {@code byRecords} more records. */
         record Behind(long byRecords) implements Comparison {}
 
         /**
@@ -31,7 +31,8 @@ public record History(HistoryHead head, List<HistoryRecord> records) {
          *
          * @param mine this history's first record that differs
          * @param theirs the other history's record with the same number
-         * @param first false if they may already differ in an earlier record that one of them has discarded
+         * @param first true if this is known to be the first difference; false if the histories may already differ in
+         *     an earlier record that one of them has discarded
          */
         record Diverged(HistoryRecord mine, HistoryRecord theirs, boolean first) implements Comparison {}
 
@@ -75,7 +76,10 @@ public record History(HistoryHead head, List<HistoryRecord> records) {
         return more >= 0 ? new Comparison.Ahead(more) : new Comparison.Behind(-more);
     }
 
-    /** Each hash covers all records before it, so "differs" is monotonic and binary search works. */
+    /**
+     * Finds the first record in which the histories differ. Each hash covers all earlier records, so once the hashes
+     * differ, all later hashes differ too, and binary search works.
+     */
     private Comparison firstDifference(History other, long last) {
         long oldest = Math.max(oldestKept(), other.oldestKept());
         if (oldest > last) {

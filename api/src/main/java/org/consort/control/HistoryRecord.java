@@ -5,7 +5,7 @@ import org.consort.Provisional;
 import org.consort.Receipt;
 
 /**
- * One decided change.
+ * The record of one decided change in the history of a group.
  *
  * @param number position in the history, 1 for the first
  * @param receipt position of the change in the log

@@ -16,7 +16,7 @@ public non-sealed interface InlineHandler extends Handler {
     /**
      * Executes a change.
      *
-     * @param execution its argument is borrowed for the call
+     * @param execution the change; its argument buffer is valid only during the call
      * @return the result for the submitter; null counts as an empty one
      */
     ByteBuffer apply(ChangeExecution execution);

@@ -6,7 +6,7 @@ import org.consort.MemberId;
 /**
  * The result of a change at one target.
  *
- * @param member the target; its incarnation is 0 if it was named but not in the view
+ * @param member the target; its incarnation is 0 if the change named it as a target, but it was not in the view
  * @param kind the kind of result
  * @param value the result, or its SHA-256 if it is longer than {@link #VALUE_LIMIT}; empty where there is none.
  *     Read-only.
@@ -23,7 +23,10 @@ public record Result(MemberId member, Kind kind, ByteBuffer value, String reason
         SUCCEEDED,
         /** The target failed to prepare the change. */
         FAILED,
-        /** The target prepared it, but its result differs from that of most targets, and the type is deterministic. */
+        /**
+         * The target prepared the change, but the change type is deterministic, and the target's result differs from
+         * the result of most targets.
+         */
         DIVERGED,
         /** The target left the view before it answered. */
         LOST,
@@ -31,7 +34,7 @@ public record Result(MemberId member, Kind kind, ByteBuffer value, String reason
         NO_ANSWER
     }
 
-    /** Takes a view of the value. */
+    /** Keeps a read-only view of the value, without copying the bytes. */
     public Result {
         value = value.asReadOnlyBuffer();
     }

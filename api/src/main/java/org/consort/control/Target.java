@@ -7,7 +7,7 @@ import org.consort.Provisional;
 
 /**
  * The members that execute a change. They are selected from the view in which the change is ordered, so all members
- * select the same ones.
+ * select the same targets.
  */
 public sealed interface Target {
 
@@ -24,7 +24,7 @@ public sealed interface Target {
     }
 
     /**
-     * The members with these names; those that are not in the view count as lost.
+     * The members with these names; a named member that is not in the view counts as a lost target.
      *
      * @param names stable names of nodes, 1 to {@link #NAME_COUNT_LIMIT}
      */
@@ -63,7 +63,7 @@ public sealed interface Target {
         }
     }
 
-    /** Whether a member of the view is chosen. */
+    /** Returns true if the given member of the view is one of the targets. */
     boolean selects(Member member);
 
     /** Every member. */

@@ -1,6 +1,6 @@
 package org.consort.control;
 
-/** The one rule for names of change types and decision rules. */
+/** Validates the names of change types and decision rules. */
 final class TypeName {
 
     private static final int LIMIT = 64;

@@ -3,8 +3,8 @@
  * one linear history of all changes. A change is executed at its targets, the group agrees on the results, and all
  * members commit it or roll it back.
  *
- * <p>Start with {@link org.consort.control.Control}. All types here may be used from any thread; handlers say on which
- * threads they are called.
+ * <p>Start with {@link org.consort.control.Control}. All types here may be used from any thread; each handler interface
+ * documents the threads on which it is called.
  */
 @Export
 @Version("0.1.0")

@@ -35,19 +35,23 @@ public final class CommitResult {
         return revision;
     }
 
-    /** One element for each {@code get}, {@code add} and {@code claim} step that ran, in order. */
+    /**
+     * Returns the resulting rows, with one element for each {@code get}, {@code add} and {@code claim} step that ran,
+     * in order.
+     */
     public List<Optional<Row>> rows() {
         return rows;
     }
 
     /**
-     * For each {@code branch} step that ran, whether its conditions held; a branch comes before those that it contains.
+     * Returns, for each {@code branch} step that ran, whether its conditions held. An outer branch is listed before the
+     * branches that are nested in it.
      */
     public List<Boolean> branches() {
         return branches;
     }
 
-    /** One element for each {@code scan} and each deletion of a range that ran, in order. */
+    /** Returns the range results, with one element for each {@code scan} and each range deletion that ran, in order. */
     public List<RangeResult> ranges() {
         return ranges;
     }

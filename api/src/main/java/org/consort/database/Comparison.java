@@ -32,7 +32,7 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
         VERSION,
         /** {@link Row#lease}. */
         LEASE,
-        /** {@link Row#value}, in the order of keys. */
+        /** {@link Row#value}. Values are compared like keys: lexicographically by their unsigned bytes. */
         VALUE
     }
 
@@ -61,7 +61,7 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
         value = Transaction.copy(value);
     }
 
-    /** The value; each call returns a new view. */
+    /** Returns the value to compare with. Each call returns a new view of the buffer. */
     @Override
     public ByteBuffer value() {
         return value.duplicate();

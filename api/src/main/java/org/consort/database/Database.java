@@ -18,18 +18,19 @@ import org.osgi.annotation.versioning.ProviderType;
  * A key-value database that is replicated at every member. Writes are ordered by the group's log, and are strictly
  * serializable across all tables.
  *
- * <p>Get it with {@code group.get(Database.class)}, or as an OSGi service with the property {@code consort.group}. The
- * object remains valid until the node leaves the group. Every write has a <em>revision</em>: the index of its log entry
- * plus a base that rises when the group is bootstrapped or forced. <em>Local</em> reads ({@link #get},
- * {@link #snapshot}, {@link #snapshotAt}) see this member's replica, which may lag behind. <em>Linearizable</em> reads
- * ({@link #read}, {@link #linearizableSnapshot}) see everything that was acknowledged anywhere before the call.
+ * <p>Get an instance with {@code group.get(Database.class)}, or as an OSGi service with the property
+ * {@code consort.group}. The object remains valid until the node leaves the group. Every write has a <em>revision</em>:
+ * the index of its log entry plus a base that rises when the group is bootstrapped or forced. <em>Local</em> reads
+ * ({@link #get}, {@link #snapshot}, {@link #snapshotAt}) see this member's replica, which may lag behind.
+ * <em>Linearizable</em> reads ({@link #read}, {@link #linearizableSnapshot}) see everything that was acknowledged
+ * anywhere before the call.
  *
  * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on
  * the group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result
  * is the revision of the request itself. A {@link RejectedException} has a {@link DatabaseError}. Before this node has
  * joined, and while it is not in the group's view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER};
  * while the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64
- * characters of {@code [A-Za-z0-9._-]}. Other names, and keys and values that are too large, cause an
+ * characters of {@code [A-Za-z0-9._-]}. Invalid names, and keys and values that are too large, cause an
  * {@link IllegalArgumentException}.
  */
 @ProviderType
@@ -58,11 +59,15 @@ public interface Database {
      */
     CompletableFuture<Long> create(String table, long quotaBytes);
 
-    /** Changes the quota of a table. If the table is already larger, it accepts no more data until it is smaller. */
+    /**
+     * Changes the quota of a table. If the table is already larger than the new quota, it accepts no more data until it
+     * has shrunk below the quota.
+     */
     CompletableFuture<Long> setQuota(String table, long quotaBytes);
 
     /**
-     * Drops a table with all its rows. The table must not be locked. Its watches get {@link WatchListener#compacted}.
+     * Drops a table with all its rows. The table must not be locked. Watches on the table receive a call of
+     * {@link WatchListener#compacted}.
      */
     CompletableFuture<Long> drop(String table);
 
@@ -87,8 +92,8 @@ public interface Database {
     CompletableFuture<Long> put(String table, Key key, byte[] value);
 
     /**
-     * Writes a row if it has this revision (0: if it does not exist). Otherwise the request is rejected with
-     * {@link DatabaseError#CONFLICT}, which names the row's revision.
+     * Writes a row only if it currently has the given revision. Revision 0 means that the row must not exist. Otherwise
+     * the request is rejected with {@link DatabaseError#CONFLICT}, which names the row's revision.
      *
      * @throws IllegalArgumentException as {@link #put}, and if the revision is negative
      */
@@ -102,15 +107,16 @@ public interface Database {
 
     /**
      * Runs an optimistic transaction, whose body can read before it decides what to write. The body reads one revision,
-     * which contains everything that was acknowledged anywhere before the call. The commit checks that what the body
-     * has read has not changed. After a conflict, the transaction waits up to about a minute for other transactions on
-     * the same rows, and then runs the body again. After 64 attempts, it is rejected with
+     * which contains everything that was acknowledged anywhere before the call. The commit checks that the data that
+     * the body has read is unchanged. After a conflict, the transaction waits up to about a minute for other
+     * transactions on the same rows, and then runs the body again. After 64 attempts, it is rejected with
      * {@link DatabaseError#CONFLICT}. If the body throws, the transaction is rejected with
-     * {@link DatabaseError#BODY_FAILED}, and the cause is what the body threw. If it reads or writes a missing table,
-     * it is rejected with {@link DatabaseError#NO_SUCH_TABLE}. A transaction that writes nothing needs no log entry.
+     * {@link DatabaseError#BODY_FAILED}, and the cause is the body's exception. If the body reads or writes a missing
+     * table, the transaction is rejected with {@link DatabaseError#NO_SUCH_TABLE}. A transaction that writes nothing
+     * needs no log entry.
      *
-     * <p>Cancelling the future, or its timeout, ends the transaction: the body does not start again, and a running
-     * body's writes are discarded. A commit that was already submitted may still succeed.
+     * <p>Cancelling the future, or letting it time out, ends the transaction: the body does not start again, and a
+     * running body's writes are discarded. A commit that was already submitted may still succeed.
      */
     @Cancellable
     <T> CompletableFuture<T> transact(TransactionContext.Body<T> body);
@@ -118,9 +124,10 @@ public interface Database {
     /**
      * Runs a pessimistic transaction. It takes the locks, runs the body once, and then writes and unlocks in one log
      * entry. This is atomic, even if this member dies in the meantime. The body may read everything that the locks
-     * cover, and write what they cover exclusively; everything else throws {@link IllegalArgumentException}. Cancelling
-     * works as with {@link #transact(TransactionContext.Body)}, and also withdraws the request for the locks. A running
-     * body keeps the locks until it returns, or the caller's bundle stops.
+     * cover, and write everything that the exclusive locks cover; any other access throws
+     * {@link IllegalArgumentException}. Cancelling works as with {@link #transact(TransactionContext.Body)}, and also
+     * withdraws the request for the locks. A running body keeps the locks until it returns, or the caller's bundle
+     * stops.
      */
     @Cancellable
     <T> CompletableFuture<T> transact(LockRequest locks, TransactionContext.Body<T> body);
@@ -130,18 +137,19 @@ public interface Database {
     /**
      * Requests locks. Completes when all of them are granted. Rejected with {@link DatabaseError#DEADLOCK}, with
      * {@link DatabaseError#TIMED_OUT} or, if the timeout is zero, with {@link DatabaseError#LOCKED}. The locks are held
-     * until they are released, the lease expires, or this member leaves the view or rejoins. After an unknown outcome,
-     * they are not held, or will be released.
+     * until they are released, the lease expires, or this member leaves the view or rejoins. If the outcome of the
+     * request is unknown, the locks are either not held or will be released.
      *
-     * <p>To give up, cancel the future itself, not one that depends on it. The request is then withdrawn, even if the
-     * locks have just been granted. {@code orTimeout} has the same effect.
+     * <p>To stop waiting, cancel the returned future itself, not a dependent future. The request is then withdrawn,
+     * even if the locks have just been granted. {@code orTimeout} has the same effect.
      */
     @Cancellable
     CompletableFuture<LockHandle> lock(LockRequest request);
 
     /**
-     * Requests a permit of a counting semaphore. It is granted when fewer than {@code permits} are held for this key,
-     * and no earlier request waits. A permit blocks no write and no lock. Otherwise it works like a {@link #lock}.
+     * Requests a permit of a counting semaphore. The permit is granted when fewer than {@code permits} permits are held
+     * for this key, and no earlier request is waiting. A permit does not block writes or locks. In all other respects,
+     * it works like a {@link #lock}.
      *
      * @param timeout see {@link LockRequest#timeout()}
      * @throws IllegalArgumentException if {@code permits} is not positive
@@ -151,15 +159,16 @@ public interface Database {
 
     /**
      * Calls a listener on the callback thread when this member's replica shows that a lock is no longer held, for
-     * whatever reason. If the registration stays open, an update of the model's bundle repeats the call.
+     * whatever reason. If the registration stays open, the listener is called again after an update of the model's
+     * bundle.
      *
-     * @param handle of a lock that was granted to this node
+     * @param handle the handle of a lock that was granted to this node
      */
     Registration onRelease(LockHandle handle, Runnable listener);
 
     /**
-     * Whether this member's replica shows a lock as held. It may lag behind the group. False if this node has no
-     * replica at the moment.
+     * Returns true if the lock is held according to this member's replica, which may lag behind the group. Returns
+     * false if this node currently has no replica.
      */
     boolean isHeld(LockHandle handle);
 
@@ -172,8 +181,8 @@ public interface Database {
     CompletableFuture<Long> renew(LockHandle handle, Duration lease);
 
     /**
-     * The locks that are held or waited for, as this member knows them, the oldest request first. The group's thread
-     * builds the list, so use {@link #lockInfo} if you need only one lock.
+     * Returns the locks that are held or waited for according to this member's replica, the oldest request first. The
+     * list is built on the group's thread, so use {@link #lockInfo} if you need only one lock.
      */
     @Provisional
     CompletableFuture<List<LockInfo>> locks();
@@ -207,8 +216,8 @@ public interface Database {
     CompletableFuture<Long> grantLease(String table, long id, Duration timeToLive);
 
     /**
-     * Restarts the time of a lease, and returns its time to live. Rejected with {@link DatabaseError#NO_SUCH_LEASE} if
-     * it has ended.
+     * Restarts the expiry timer of a lease, and returns its time to live. Rejected with
+     * {@link DatabaseError#NO_SUCH_LEASE} if the lease has ended.
      */
     CompletableFuture<Duration> renewLease(String table, long id);
 
@@ -226,8 +235,8 @@ public interface Database {
     // Reads
 
     /**
-     * Reads a row from this member's replica, without a message or a lock. Returns empty if the row or the table does
-     * not exist here.
+     * Reads a row from this member's replica, without sending a message or taking a lock. Returns empty if the row or
+     * the table does not exist here.
      *
      * @throws NotExecutedException before this node has joined, while the model's bundle is being updated, or while
      *     this node receives the group's state and has freed its old state to make room
@@ -248,8 +257,8 @@ public interface Database {
      * Returns a snapshot at a revision. Close it after use.
      *
      * @throws RejectedException with {@link DatabaseError#COMPACTED} if the revision is no longer kept
-     * @throws NotExecutedException as {@link #get} does, and if this member has not reached it yet: wait for it with
-     *     {@link #linearizableSnapshot}
+     * @throws NotExecutedException as {@link #get} does, and if this member has not reached the revision yet: wait for
+     *     it with {@link #linearizableSnapshot}
      */
     DatabaseSnapshot snapshotAt(long revision);
 
@@ -258,7 +267,10 @@ public interface Database {
      */
     CompletableFuture<DatabaseSnapshot> linearizableSnapshot();
 
-    /** The revision of this member's replica: that of the last log entry that wrote to it. */
+    /**
+     * Returns the revision of this member's replica, which is the revision of the last log entry that wrote to the
+     * replica.
+     */
     long revision();
 
     /** The oldest revision that can be read. */
@@ -283,8 +295,8 @@ public interface Database {
     Registration watch(Watch watch, WatchListener listener);
 
     /**
-     * Waits until the watches of this node have caught up with its replica. Returns a revision that is at least the
-     * {@link #revision} at the time of the call. All listeners that were registered before the call have then been
+     * Waits until the watches on this node have caught up with the node's replica. Returns a revision that is at least
+     * the {@link #revision} at the time of the call. All listeners that were registered before the call have then been
      * notified of everything up to that revision.
      */
     CompletableFuture<Long> watchProgress();

@@ -15,9 +15,14 @@ public enum DatabaseError implements org.consort.ErrorCode {
      * member may have left.
      */
     STALE_TOKEN,
-    /** The lock that the request names is held, but does not exclusively cover what the request writes. */
+    /**
+     * The lock that the request names is held, but the request writes keys that the lock does not cover exclusively.
+     */
     NOT_COVERED,
-    /** The lock would have closed a cycle of owners that wait for each other; this request is the victim. */
+    /**
+     * Waiting for the lock would have created a cycle of owners that wait for each other (a deadlock). This request was
+     * chosen as the victim.
+     */
     DEADLOCK,
     /** The lock was not granted before the timeout of the request. */
     TIMED_OUT,
@@ -27,7 +32,7 @@ public enum DatabaseError implements org.consort.ErrorCode {
     COMPACTED,
     /** A fixed limit is reached: the number of tables, of locks, of leases, or of rows in one request. */
     LIMIT,
-    /** The body of the transaction threw. */
+    /** The body of the transaction threw an exception. */
     BODY_FAILED,
     /** The entry is malformed: it came from another version of Consort, or from an attacker. */
     MALFORMED,
@@ -35,6 +40,6 @@ public enum DatabaseError implements org.consort.ErrorCode {
     NO_SUCH_LEASE,
     /** The table already has a lease with this ID. */
     LEASE_EXISTS,
-    /** The revision is greater than that of the database. */
+    /** The requested revision is greater than the current revision of the database. */
     FUTURE_REVISION
 }

@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface DatabaseSnapshot extends AutoCloseable {
 
-    /** Its revision: that of the last entry that it shows. */
+    /** Returns the snapshot's revision, which is the revision of the last entry that the snapshot includes. */
     long revision();
 
     /**

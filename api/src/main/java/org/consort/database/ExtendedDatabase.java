@@ -14,7 +14,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface ExtendedDatabase extends Database {
 
     /**
-     * Returns the same database, with these operations.
+     * Casts the database to this interface, which has the additional operations.
      *
      * @throws ClassCastException unless the database came from {@link org.consort.Group#get}, or is Consort's OSGi
      *     service
@@ -24,34 +24,34 @@ public interface ExtendedDatabase extends Database {
     }
 
     /**
-     * As {@link #submit}, but a large result shares its rows with the database instead of copying them, so many such
-     * transactions can be in progress. If the database's bundle is updated meanwhile, such a result is lost, and the
-     * outcome is reported as unknown.
+     * Like {@link #submit}, but a large result shares its rows with the database instead of copying them, so that many
+     * such transactions can be in progress at once. If the database's bundle is updated while the transaction is in
+     * progress, a large result is lost, and the outcome is reported as unknown.
      */
     CompletableFuture<CommitResult> submitShared(Transaction transaction);
 
     /**
-     * As {@link #submitShared}, for a transaction that reads or deletes large ranges. It may return any amount of data,
-     * and its ranges may cover all rows of the database three times. The group applies nothing else meanwhile, which
-     * takes about a second for a million rows. The result keeps its rows in memory even if they are deleted, so submit
-     * only one such transaction at a time.
+     * Like {@link #submitShared}, but for a transaction that reads or deletes large ranges. It may return any amount of
+     * data, and its ranges may together contain up to three times as many rows as the database. The group applies
+     * nothing else meanwhile, which takes about a second for a million rows. The result keeps its rows in memory even
+     * if they are deleted, so submit only one such transaction at a time.
      */
     CompletableFuture<CommitResult> submitLarge(Transaction transaction);
 
     /**
-     * Requests a <em>turn</em>: an advisory lock with which optimistic writers queue after a conflict. It blocks only
-     * other turns, and, if it is exclusive, {@link #transact(TransactionContext.Body)} and
-     * {@link Transaction.Builder#ifNoTurn}. Otherwise it works like a {@link #lock}, but {@link #locks} does not list
-     * it. Give it a lease.
+     * Requests a <em>turn</em>, which is an advisory lock that optimistic writers use to queue up after a conflict. A
+     * turn blocks other turns. An exclusive turn also blocks {@link #transact(TransactionContext.Body)} and
+     * {@link Transaction.Builder#ifNoTurn}, but nothing else. In all other respects, a turn works like a {@link #lock},
+     * except that {@link #locks} does not list it. The request should have a lease.
      */
     @Cancellable
     CompletableFuture<LockHandle> acquireTurn(LockRequest request);
 
     /**
-     * The number that is added to a log position to make a revision or a fencing token. It is 4,096 times the time in
-     * milliseconds at which the group was bootstrapped or last forced. So both keep rising even if the group loses its
-     * state, unless the next bootstrap node's clock is behind by about the old group's age. Returns 0 before this node
-     * has joined.
+     * Returns the number that is added to a log position to make a revision or a fencing token. It is 4,096 times the
+     * time in milliseconds at which the group was bootstrapped or last forced. So revisions and fencing tokens keep
+     * increasing even if the group loses its state, unless the next bootstrap node's clock is behind by about the old
+     * group's age. Returns 0 before this node has joined.
      */
     long tokenBase();
 }

@@ -116,7 +116,7 @@ public final class Key implements Comparable<Key> {
                 return text;
             }
         } catch (CharacterCodingException e) {
-            // Not a text: shown as a number.
+            // The bytes are not valid UTF-8, so the key is shown in hexadecimal.
             return hex();
         }
         return hex();

@@ -59,7 +59,7 @@ public record KeyRange(Key from, Optional<Key> to) {
         return prefix(Key.of(prefix));
     }
 
-    /** Whether the key is in it. */
+    /** Returns true if the key is in this range. */
     public boolean contains(Key key) {
         return from.compareTo(key) <= 0 && to.map(end -> key.compareTo(end) < 0).orElse(true);
     }

@@ -10,11 +10,11 @@ import org.consort.Receipt;
  * A lock that is held or waited for.
  *
  * @param lock the lock's ID, which is the log index of the request
- * @param owner locks of the same owner have the same number
- * @param member the member that holds it or waits for it
- * @param token its fencing token; empty while it waits
- * @param scopes what it locks
- * @param waitsFor the locks that block it
+ * @param owner a number that identifies the owner; locks of the same owner have the same number
+ * @param member the member that holds the lock or waits for it
+ * @param token the fencing token; empty until the lock is granted
+ * @param scopes the key ranges that the lock covers
+ * @param waitsFor the IDs of the locks that block this request
  */
 @Provisional
 public record LockInfo(

@@ -27,8 +27,8 @@ public final class LockRequest {
      *
      * @param table the table's name
      * @param range the keys, whether or not their rows exist
-     * @param exclusive false for a shared lock, which others may hold at the same time. Both kinds block the writes of
-     *     others
+     * @param exclusive false for a shared lock, which other owners may hold at the same time. Both kinds of lock block
+     *     writes by anyone else
      */
     public record Scope(String table, KeyRange range, boolean exclusive) {}
 

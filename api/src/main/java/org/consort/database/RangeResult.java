@@ -4,7 +4,7 @@ import java.util.List;
 import org.consort.internal.ComputedList;
 
 /**
- * What a step of a transaction found in a range.
+ * The result of a transaction step that scans or deletes a range.
  *
  * @param rows the first rows in key order, up to the limit of a scan; empty for a deletion
  * @param count the number of all rows that were in the range

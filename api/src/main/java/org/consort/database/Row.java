@@ -63,7 +63,10 @@ public final class Row {
         return createRevision;
     }
 
-    /** 1 when the row is created, and one more with each revision that writes it. */
+    /**
+     * Returns the row's version, which is 1 when the row is created, and increases by one with each revision that
+     * writes the row.
+     */
     public long version() {
         return version;
     }

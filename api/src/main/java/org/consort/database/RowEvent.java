@@ -14,11 +14,11 @@ public record RowEvent(Key key, Kind kind, Optional<Row> row, Optional<Row> prev
 
     /** The kind of change. */
     public enum Kind {
-        /** It was created, or has a new value. */
+        /** The row was created, or has a new value. */
         PUT,
-        /** It was deleted. */
+        /** The row was deleted. */
         DELETED,
-        /** Its time to live or its lease has expired. */
+        /** The row was deleted because its time to live or its lease has expired. */
         EXPIRED
     }
 }

@@ -80,7 +80,7 @@ public final class Transaction {
         return lock;
     }
 
-    /** Whether the transaction also releases the lock, if it is executed. */
+    /** Returns true if executing the transaction also releases the lock. */
     public boolean unlocks() {
         return unlocks;
     }
@@ -101,7 +101,9 @@ public final class Transaction {
                 .asReadOnlyBuffer();
     }
 
-    /** Adds up what counts towards the limits, in both parts of each branch. */
+    /**
+     * Counts the steps and bytes of a transaction for the limit checks. Both alternatives of each branch are counted.
+     */
     private static final class Size {
 
         private static final int OTHER_STEP_BYTES = 64;
@@ -116,7 +118,8 @@ public final class Transaction {
             steps += more.size();
             for (TransactionStep step : more) {
                 bytes += bytesOf(step);
-                // Branches may share their steps, so counting all of them could take exponential time.
+                // Stop descending once the step limit is exceeded. Branches may share their steps, so counting all
+                // steps could take exponential time.
                 if (step instanceof TransactionStep.Branch branch && steps <= MAX_STEPS) {
                     steps += branch.conditions().size();
                     branch.conditions()
@@ -206,9 +209,9 @@ public final class Transaction {
 
         /**
          * Writes a row that is deleted when its time to live expires. The oldest member's clock measures the time, and
-         * the deletion may be a few tenths of a second late. The time for which the group is blocked or down counts.
-         * The latter is measured with the wall clocks of the members that recover it: if all of them are ahead, the row
-         * expires early.
+         * the deletion may be a few tenths of a second late. Time during which the group is blocked or down counts
+         * towards the time to live. Downtime is measured with the wall clocks of the members that recover the group, so
+         * the row expires early if all of these clocks are ahead.
          *
          * @throws IllegalArgumentException if the key is empty, the value too large, or the time not from 1 ms to
          *     {@link LockRequest#MAX_DURATION}
@@ -225,7 +228,7 @@ public final class Transaction {
         /**
          * Writes a row that is deleted when a {@linkplain Database#grantLease(String, Duration) lease} of its table
          * ends. The transaction is rejected with {@link DatabaseError#NO_SUCH_LEASE} if the lease has already ended. A
-         * later {@code put} detaches the row.
+         * later {@code put} detaches the row from the lease.
          *
          * @param lease the lease's ID; 0 for none
          */
@@ -234,10 +237,10 @@ public final class Transaction {
         }
 
         /**
-         * Writes a row that must exist, and keeps a part of it.
+         * Updates the value, the lease, or both, of a row that must already exist.
          *
-         * @param value the new value; empty keeps the value
-         * @param lease the ID of the new lease, or 0 for none; empty keeps the lease or the time to live
+         * @param value the new value; if empty, the row keeps its value
+         * @param lease the ID of the new lease, or 0 for none; if empty, the row keeps its lease or its time to live
          */
         public Builder update(String table, Key key, Optional<byte[]> value, OptionalLong lease) {
             return add(new TransactionStep.Update(
@@ -274,8 +277,9 @@ public final class Transaction {
         }
 
         /**
-         * Appends a free row to a queue. Its key is the prefix, followed by a sequence number. Later transactions can
-         * {@link #claim} it. If a step such as {@code put} overwrites it, it becomes an ordinary row.
+         * Appends a free (unclaimed) row to a queue. Its key is the prefix, followed by a sequence number. Later
+         * transactions can {@link #claim} it. If a step such as {@code put} overwrites the row, it becomes an ordinary
+         * row.
          *
          * @throws IllegalArgumentException if the prefix is empty or leaves no room for {@link #SEQUENCE_BYTES}, or the
          *     value is too large
@@ -291,17 +295,21 @@ public final class Transaction {
         /**
          * Claims the first free row with this prefix for this member. {@link CommitResult#rows} has the row, or an
          * empty element if none is free. The row is freed by {@link #requeue}, or when the member leaves the view. The
-         * first time, it keeps its place. After that, it goes to the back of the queue.
+         * first time that a row is freed, it keeps its place in the queue. Each later time, it moves to the back of the
+         * queue.
          *
          * <p>Claiming and freeing each write a version with the same value. So a free row's {@link Row#version} is odd,
-         * and that of a claimed row is twice the number of its claims. Use {@link #ifRevision} to check that a claim
-         * still holds.
+         * and the version of a claimed row is twice the number of times it has been claimed. Use {@link #ifRevision} to
+         * check that a claim still holds.
          */
         public Builder claim(String table, Key prefix) {
             return add(new TransactionStep.Claim(table, checked(prefix)));
         }
 
-        /** Frees a row. Continues only if an earlier transaction has claimed it. */
+        /**
+         * Frees a claimed row, so that it can be claimed again. Continues only if an earlier transaction has claimed
+         * the row.
+         */
         public Builder requeue(String table, Key key) {
             return add(new TransactionStep.Requeue(table, checked(key)));
         }
@@ -323,7 +331,7 @@ public final class Transaction {
 
         /**
          * Like {@link #scan}, but reads an earlier revision. The transaction is rejected with
-         * {@link DatabaseError#COMPACTED} or {@link DatabaseError#FUTURE_REVISION} if that can't be read.
+         * {@link DatabaseError#COMPACTED} or {@link DatabaseError#FUTURE_REVISION} if the revision can't be read.
          *
          * @param revision 0 for the same result as {@link #scan}
          */
@@ -339,7 +347,7 @@ public final class Transaction {
          * decide this when they apply the entry, so concurrent writers cause no conflict. Conditions see the rows as
          * they were <em>before the transaction</em>. The decision is returned in {@link CommitResult#branches}.
          *
-         * @param then its present steps are copied; it may be empty, and so may {@code otherwise}
+         * @param then a builder whose current steps are copied; it may be empty, and so may {@code otherwise}
          * @throws IllegalArgumentException if one of the builders has a lock
          */
         public Builder branch(List<Comparison> conditions, Builder then, Builder otherwise) {
@@ -351,8 +359,8 @@ public final class Transaction {
         }
 
         /**
-         * Writes under a lock: everything that is written must be in its exclusive scopes, and the lock must still be
-         * held.
+         * Makes the transaction write under a lock. Every key that is written must be in the lock's exclusive scopes,
+         * and the lock must still be held.
          */
         public Builder withLock(LockHandle handle) {
             lock = Optional.of(handle);

@@ -14,11 +14,11 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface TransactionContext {
 
-    /** The revision that it reads. */
+    /** Returns the revision at which this transaction reads. */
     long revision();
 
     /**
-     * Reads a row. Of a row that this transaction has written, only the key and the value are known; its revision is 0.
+     * Reads a row. If this transaction has written the row, only its key and value are set, and its revision is 0.
      *
      * @throws RejectedException if there is no such table
      */

@@ -32,7 +32,7 @@ public sealed interface TransactionStep {
             value = Transaction.copy(value);
         }
 
-        /** A read-only view with its own position. */
+        /** Returns the value as a read-only buffer with its own position. */
         @Override
         public ByteBuffer value() {
             return value.asReadOnlyBuffer();
@@ -42,7 +42,7 @@ public sealed interface TransactionStep {
     /** Continues only if nothing in the range was written after this revision. */
     record IfUnchanged(String table, KeyRange range, long since) implements OnTable {}
 
-    /** Writes a row. It has a time to live, or a lease other than 0, or neither. */
+    /** Writes a row. The row may have a time to live or a lease (0 means no lease), but not both. */
     record Put(String table, Key key, ByteBuffer value, Optional<Duration> timeToLive, long lease) implements OnTable {
 
         /** Copies the value. */
@@ -50,14 +50,16 @@ public sealed interface TransactionStep {
             value = Transaction.copy(value);
         }
 
-        /** A read-only view with its own position. */
+        /** Returns the value as a read-only buffer with its own position. */
         @Override
         public ByteBuffer value() {
             return value.asReadOnlyBuffer();
         }
     }
 
-    /** Writes a row that exists. It keeps the value or the lease for which this step has none. */
+    /**
+     * Updates an existing row. If {@code value} or {@code lease} is empty, the row keeps its current value or lease.
+     */
     record Update(String table, Key key, Optional<ByteBuffer> value, OptionalLong lease) implements OnTable {
 
         /** Copies the value. */
@@ -65,7 +67,7 @@ public sealed interface TransactionStep {
             value = value.map(Transaction::copy);
         }
 
-        /** A read-only view with its own position. */
+        /** Returns the new value, if there is one, as a read-only buffer with its own position. */
         @Override
         public Optional<ByteBuffer> value() {
             return value.map(ByteBuffer::asReadOnlyBuffer);
@@ -78,10 +80,10 @@ public sealed interface TransactionStep {
     /** Deletes the rows of a range. */
     record DeleteRange(String table, KeyRange range) implements OnTable {}
 
-    /** Adds to a number; continues only if the sum is not less than {@code minimum}. */
+    /** Adds {@code delta} to the number in a row; continues only if the sum is not less than {@code minimum}. */
     record Add(String table, Key key, long delta, long minimum) implements OnTable {}
 
-    /** Continues only if nobody has the turn for the row. */
+    /** Continues only if nobody holds an exclusive turn (an advisory lock for optimistic writers) for the row. */
     record IfNoTurn(String table, Key key) implements OnTable {}
 
     /** Appends a row to the queue of a prefix. */
@@ -92,7 +94,7 @@ public sealed interface TransactionStep {
             value = Transaction.copy(value);
         }
 
-        /** A read-only view with its own position. */
+        /** Returns the value as a read-only buffer with its own position. */
         @Override
         public ByteBuffer value() {
             return value.asReadOnlyBuffer();
@@ -108,7 +110,10 @@ public sealed interface TransactionStep {
     /** Reads a row, as it is after the previous steps. */
     record Get(String table, Key key) implements OnTable {}
 
-    /** Reads and counts the rows of a range at a revision; at revision 0, as they are after the previous steps. */
+    /**
+     * Reads and counts the rows of a range at a revision. Revision 0 reads the rows as they are after the previous
+     * steps.
+     */
     record Scan(String table, KeyRange range, int limit, long revision) implements OnTable {}
 
     /** Runs one list of steps if all conditions hold, and the other list otherwise. */

@@ -17,7 +17,7 @@ public final class Watch extends WatchCursor.Owner {
         this.range = range;
     }
 
-    /** Watches from now on, or, if this node is not in the group yet, from the time when it joins. */
+    /** Returns a watch that starts now or, if this node is not in the group yet, when the node joins. */
     public static Watch of(String table, KeyRange range) {
         return new Watch(table, range, WatchCursor.NOT_STARTED);
     }

@@ -14,8 +14,8 @@ public interface WatchListener {
 
     /**
      * Reports that the listener may have missed events, because the revisions after {@code after}, up to and including
-     * {@code to}, were compacted. The watch continues after them. A snapshot at revision {@code to} or later shows the
-     * current rows.
+     * {@code to}, were compacted. The watch continues after the compacted revisions. A snapshot at revision {@code to}
+     * or later shows the current rows.
      *
      * @param after the last revision up to which the listener was notified of everything; may be {@code to} or greater
      *     if this node has adopted the state of another part of the group

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Registration;
 
 /**
- * One agreement with its name and kind, for convenience: all methods call {@link Equilibrium}. Thread-safe. It remains
- * valid when the node rejoins the group and when the model's bundle is updated.
+ * A convenience handle that binds the name and kind of one agreement. All methods delegate to {@link Equilibrium}.
+ * Thread-safe. It remains valid when the node rejoins the group and when the model's bundle is updated.
  *
  * @param equilibrium the API object of the group
  * @param name name of the agreement

@@ -26,24 +26,25 @@ public final class AgreementStatus<T> {
     }
 
     /**
-     * For a {@link MaxMap}, the value that all members have; for numbers, the middle of the members' known values, or
-     * the mean of their proposals.
+     * Returns the current value. For a {@link MaxMap}, this is the map that all members have. For numbers, it is the
+     * midpoint of the members' known values, or the mean of their proposals.
      */
     public T value() {
         return value;
     }
 
     /**
-     * How far apart the members are: for numbers, the difference between the greatest and the smallest value; for a
-     * {@link MaxMap}, the number of names for which this member has received more than {@code value} shows.
+     * Returns how far apart the members' values are. For numbers, this is the difference between the greatest and the
+     * smallest value. For a {@link MaxMap}, it is the number of names for which this member has received an update that
+     * {@code value} does not include yet.
      */
     public double spread() {
         return spread;
     }
 
     /**
-     * How many members' proposals the value contains: for numbers, only members of the current view; for a
-     * {@link MaxMap}, all nodes that have ever proposed.
+     * Returns the number of members whose proposals are included in the value. For numbers, only members of the current
+     * view are counted. For a {@link MaxMap}, all nodes that have ever proposed are counted.
      */
     public int contributors() {
         return contributors;
@@ -63,7 +64,7 @@ public final class AgreementStatus<T> {
     }
 
     /**
-     * Whether the log has recorded that all members of the view hold this value. This can change with the next
+     * Returns true if the log has recorded that all members of the view hold this value. This can change with the next
      * proposal; only a frozen value is final.
      */
     public boolean isSettled() {

@@ -13,7 +13,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Lets the members of a group agree on values without a lock, and without a log entry for each change. Any member can
- * propose a value at any time. The members exchange their values, and when none has anything new to send, the log
+ * propose a value at any time. The members exchange their values, and when no member has anything new to send, the log
  * records that they agree.
  *
  * <p>Get it with {@code group.get(Equilibrium.class)}, or as an OSGi service with the property {@code consort.group}.
@@ -31,17 +31,17 @@ import org.osgi.annotation.versioning.ProviderType;
  * an entry of the log, and is final.
  *
  * <p>Methods that return a future do not block. The future completes on the group's callback thread, with the result or
- * exceptionally with a {@link ConsortException}. Other methods throw one if the request is not possible, for example
- * before this node has joined, or while the model's bundle is being updated. Names have 1 to 64 characters of
- * {@code [A-Za-z0-9._-]}; for other names, methods throw {@link IllegalArgumentException}.
+ * exceptionally with a {@link ConsortException}. Other methods throw such an exception if the request is not possible,
+ * for example before this node has joined, or while the model's bundle is being updated. Names have 1 to 64 characters
+ * of {@code [A-Za-z0-9._-]}; for other names, methods throw {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Equilibrium {
 
     /**
-     * Opens an agreement. If one of this name and kind exists already, nothing changes. The result is the index of the
-     * entry that opened it. Rejected with {@link AgreementError#KIND_MISMATCH} if the existing one has another kind or
-     * another ε.
+     * Opens an agreement. If an agreement of this name and kind exists already, nothing changes. The result is the
+     * index of the entry that opened it. Rejected with {@link AgreementError#KIND_MISMATCH} if the existing agreement
+     * has another kind or another ε.
      */
     CompletableFuture<Long> open(String name, AgreementKind<?> kind);
 
@@ -54,33 +54,35 @@ public interface Equilibrium {
 
     /**
      * Proposes a value of this member. Only the last proposal of a member counts, except for a {@link MaxMap}, where
-     * all do. The call does not block. It adds no entry to the log, except one if the agreement was settled. The
-     * proposal remains in effect while this process runs, even if the node is excluded from the group and rejoins.
-     * During a {@link #freeze}, it is held back until the freeze ends.
+     * all proposals count. The call does not block. It adds no entry to the log, except for a single entry if the
+     * agreement was settled. The proposal remains in effect while this process runs, even if the node is excluded from
+     * the group and rejoins. During a {@link #freeze}, the proposal is held back until the freeze ends.
      *
      * @throws IllegalArgumentException if the value is not finite, or a name in it is empty or longer than 256
      *     characters
-     * @throws RejectedException if this member knows no such agreement, if it has another kind, if the value is too
-     *     large, or if its move function is not registered
+     * @throws RejectedException if the agreement does not exist at this member, if it has another kind, if the value is
+     *     too large, or if its move function is not registered
      * @throws NotExecutedException if this node has not joined the group, or has left it
      */
     <T> void propose(String name, AgreementKind<T> kind, T value);
 
     /**
-     * The status of the agreement as this member knows it now. This is a local read. Empty if nothing was proposed.
+     * Returns the current status of the agreement at this member. This is a local read. The result is empty if nothing
+     * was proposed.
      *
-     * @throws RejectedException if this member knows no such agreement, or it has another kind
+     * @throws RejectedException if the agreement does not exist at this member, or has another kind
      */
     <T> Optional<AgreementStatus<T>> status(String name, AgreementKind<T> kind);
 
     /**
-     * Notifies the listener whenever the agreement settles with a spread of at most ε, and when that is revoked, until
-     * the registration is closed. If the agreement is settled now, the first call follows soon. The agreement may be
-     * opened later. After this node has rejoined the group, the listener may be notified of the same position of the
-     * log again. While members keep proposing, the agreement may settle only when one of them calls {@link #freeze}.
+     * Notifies the listener whenever the agreement settles with a spread of at most ε, and whenever it is no longer
+     * settled, until the registration is closed. If the agreement is settled now, the first call follows soon. The
+     * agreement may be opened later. After this node has rejoined the group, the listener may be notified of the same
+     * position of the log again. While members keep proposing, the agreement may settle only when one of them calls
+     * {@link #freeze}.
      *
-     * @throws IllegalArgumentException if ε is less than that of the kind: members stop moving at that distance, so the
-     *     listener might never be called
+     * @throws IllegalArgumentException if ε is less than the ε of the kind: members stop moving at that distance, so
+     *     the listener might never be called
      */
     <T> Registration onSettled(String name, AgreementKind<T> kind, double epsilon, SettledListener<T> listener);
 
@@ -100,7 +102,7 @@ public interface Equilibrium {
     /**
      * The value that was frozen last, according to the part of the log that this member has; empty if there is none.
      *
-     * @throws RejectedException if this member knows no such agreement, or it has another kind
+     * @throws RejectedException if the agreement does not exist at this member, or has another kind
      */
     <T> Optional<FrozenValue<T>> frozen(String name, AgreementKind<T> kind);
 
@@ -108,14 +110,14 @@ public interface Equilibrium {
      * Registers the function that moves the members' values in all agreements of kind {@link CustomKind} with this
      * name. It must be the same function at all nodes, and each name can be registered once.
      *
-     * @throws IllegalArgumentException if one of this name is registered at this node
+     * @throws IllegalArgumentException if a function of this name is already registered at this node
      */
     Registration register(String name, MoveFunction function);
 
     /** The model's statistics, sorted by name. */
     Statistics statistics();
 
-    /** Returns an object for one agreement, with its name and kind. */
+    /** Returns a convenience handle for the agreement with this name and kind. */
     default <T> Agreement<T> agreement(String name, AgreementKind<T> kind) {
         return new Agreement<>(this, name, kind);
     }

@@ -3,8 +3,9 @@ package org.consort.equilibrium;
 import java.util.Map;
 
 /**
- * A map that keeps the greatest number proposed for each name (lattice agreement, Faleiro et al. 2012). A set is a map
- * whose numbers are all 1. Other uses are high-water marks, version vectors, and counters with one entry per member.
+ * An agreement on a map that keeps the greatest number proposed for each name (lattice agreement, Faleiro et al. 2012).
+ * A set is a map whose numbers are all 1. Other uses are high-water marks, version vectors, and counters with one entry
+ * per member.
  *
  * <p>The values that members see form a chain: of any two values, at any members and times, one contains the other.
  * Eventually, the value contains every proposal of every live member.

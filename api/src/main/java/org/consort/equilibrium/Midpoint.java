@@ -1,9 +1,9 @@
 package org.consort.equilibrium;
 
 /**
- * A number between the smallest and the greatest proposal, at which the members meet half-way (approximate agreement,
- * Dolev et al. 1986). It moves no further than necessary: it does not change when members join or leave, or for
- * proposals that are within ε of it.
+ * An agreement on a number between the smallest and the greatest proposal, at which the members meet half-way
+ * (approximate agreement, Dolev et al. 1986). The number moves no further than necessary: it does not change when
+ * members join or leave, or for proposals that are within ε of it.
  *
  * @param epsilon the maximum difference between members' values once they have converged
  */

@@ -14,7 +14,7 @@ public interface MoveFunction {
      * @param own the value of this member
      * @param others the known values of the other members, oldest member first; some may have changed since
      * @return a number between the smallest and the greatest of all these values. Any other number is an error, and so
-     *     is an exception: the member's value then stays the same, and {@link AgreementInfo#detail} says why
+     *     is an exception: the member's value then stays the same, and {@link AgreementInfo#detail} gives the reason
      */
     double move(double own, double[] others);
 }

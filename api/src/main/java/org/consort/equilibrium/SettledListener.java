@@ -9,12 +9,12 @@ import org.consort.Receipt;
 @FunctionalInterface
 public interface SettledListener<T> {
 
-    /** All members of the view hold this value. */
+    /** Called when the agreement has settled, which means that all members of the view hold this value. */
     void settled(AgreementStatus<T> status);
 
     /**
-     * The value is no longer settled: a member has proposed something else, or the view has changed. Called only after
-     * {@link #settled}.
+     * Called when the value is no longer settled, because a member has proposed something else or the view has changed.
+     * Called only after {@link #settled}.
      */
     default void revoked(Receipt receipt) {}
 }

@@ -6,15 +6,20 @@ import org.consort.Group;
 import org.consort.Registration;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Implemented by a {@link Group} whose user, such as a bundle, can end while the node stays a member. Thread-safe. */
+/**
+ * Lets a library register a clean-up request for the time when its client stops. Implemented by a {@link Group} whose
+ * client, such as an OSGi bundle, can stop while the node remains a member. Thread-safe.
+ */
 @ProviderType
 public interface ClientScope {
 
     /**
-     * Sends a request when the user has ended and its own calls are refused, unless the registration is closed first.
-     * The request is repeated until it is answered, or this member leaves or rejoins.
+     * Registers a request that is sent when the client has stopped and its own calls are refused. Closing the
+     * registration before then cancels the request. The request is retried until it is answered, or this member leaves
+     * or rejoins.
      *
-     * @param request gets the node's own group. It must be idempotent, and must not block
+     * @param request sends the request through the group that it is given, which is the node's own group. It must be
+     *     idempotent, and must not block
      */
     Registration sendAtEnd(Function<Group, CompletableFuture<?>> request);
 }

@@ -23,12 +23,15 @@ public final class ComputedList<T> extends AbstractList<T> implements RandomAcce
         this.element = element;
     }
 
-    /** Computes each element from its index. */
+    /** Returns a list that computes each element from its index. */
     public static <T> List<T> of(int size, IntFunction<T> element) {
         return new ComputedList<>(size, element);
     }
 
-    /** Computes each element from that of another list, which must not change. */
+    /**
+     * Returns a list that computes each element from the corresponding element of a source list. The source list must
+     * not change.
+     */
     public static <S, T> List<T> map(List<S> source, Function<S, T> element) {
         return of(source.size(), index -> element.apply(source.get(index)));
     }

@@ -1,18 +1,18 @@
 package org.consort.internal;
 
-/** Threads that do not keep the JVM alive. */
+/** Creates daemon threads, which do not keep the JVM alive. */
 public final class Daemons {
 
     private Daemons() {}
 
-    /** Creates one without starting it. */
+    /** Creates a daemon thread without starting it. */
     public static Thread create(Runnable task, String name) {
         Thread thread = new Thread(task, name);
         thread.setDaemon(true);
         return thread;
     }
 
-    /** Creates and starts one. */
+    /** Creates and starts a daemon thread. */
     public static Thread start(Runnable task, String name) {
         Thread thread = create(task, name);
         thread.start();

@@ -14,8 +14,8 @@ public final class FileTrees {
     private FileTrees() {}
 
     /**
-     * Deletes a file or a directory with its contents, if it exists. Follows no links. Another thread may be deleting
-     * the same files.
+     * Deletes a file or a directory with its contents, if it exists. Does not follow symbolic links. Tolerates another
+     * thread deleting the same files concurrently.
      */
     public static void delete(Path path) throws IOException {
         if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
@@ -31,7 +31,7 @@ public final class FileTrees {
         Files.deleteIfExists(path);
     }
 
-    /** The entries of a directory; none if it does not exist. */
+    /** Returns the entries of a directory, or an empty list if the directory does not exist. */
     public static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.toList();

@@ -17,19 +17,25 @@ import org.jspecify.annotations.Nullable;
  */
 public final class IntervalTree<K, V> {
 
-    /** The keys from one on, up to another, exclusive. */
+    /**
+     * A value with its key interval, from {@code from} (inclusive) to {@code to} (exclusive). {@code number} is the
+     * order of insertion.
+     */
     private record Interval<K, V>(K from, K to, V value, long number) {
 
-        /** Random, so that the tree is balanced, but the same in each run. */
+        /**
+         * Returns the treap priority. It is pseudo-random, so that the tree is balanced, but it is the same in every
+         * run.
+         */
         long priority() {
             return new SplittableRandom(number).nextLong();
         }
     }
 
     /**
-     * The root of a part of the tree. Immutable.
+     * The root node of a subtree. Immutable.
      *
-     * @param end the greatest {@link Interval#to} in this part
+     * @param end the greatest {@link Interval#to} in this subtree
      */
     private record Node<K, V>(
             Interval<K, V> interval,
@@ -56,12 +62,14 @@ public final class IntervalTree<K, V> {
         return () -> root.updateAndGet(all -> join(before(all, added), after(all, added)));
     }
 
-    /** True if it has no values. */
+    /** Returns true if the tree contains no values. */
     public boolean isEmpty() {
         return root.get() == null;
     }
 
-    /** All values, in the order of the first keys of their intervals, then in the order in which they were added. */
+    /**
+     * Returns all values, sorted by the start key of their interval, and then by the order in which they were added.
+     */
     public List<V> values() {
         List<V> all = new ArrayList<>();
         addAll(root.get(), all);
@@ -106,7 +114,7 @@ public final class IntervalTree<K, V> {
                 || anyMatch(part.right(), first, last, test);
     }
 
-    /** The intervals of a part that are before another interval. */
+    /** Returns a tree with the intervals of the subtree {@code part} that sort before {@code at}. */
     private @Nullable Node<K, V> before(@Nullable Node<K, V> part, Interval<K, V> at) {
         if (part == null) {
             return null;
@@ -116,7 +124,7 @@ public final class IntervalTree<K, V> {
                 : before(part.left(), at);
     }
 
-    /** The intervals of a part that are after another interval. */
+    /** Returns a tree with the intervals of the subtree {@code part} that sort after {@code at}. */
     private @Nullable Node<K, V> after(@Nullable Node<K, V> part, Interval<K, V> at) {
         if (part == null) {
             return null;
@@ -126,7 +134,7 @@ public final class IntervalTree<K, V> {
                 : after(part.right(), at);
     }
 
-    /** Joins two parts, the first of which is before the second. */
+    /** Merges two subtrees. All intervals of {@code left} must sort before all intervals of {@code right}. */
     private @Nullable Node<K, V> join(@Nullable Node<K, V> left, @Nullable Node<K, V> right) {
         if (left == null || right == null) {
             return left == null ? right : left;

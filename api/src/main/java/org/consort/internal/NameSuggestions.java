@@ -4,14 +4,17 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** Suggests known names for one that was mistyped. Stateless and thread-safe. */
+/** Suggests known names that are similar to a mistyped name. Stateless and thread-safe. */
 public final class NameSuggestions {
 
     private static final int MOST = 3;
 
     private NameSuggestions() {}
 
-    /** Up to three known names, the most similar first. It reads all names, so a state machine must not call it. */
+    /**
+     * Returns up to three known names, the most similar first. This method scans all known names, so a state machine
+     * must not call it.
+     */
     public static List<String> to(String name, Collection<String> known) {
         record Candidate(String name, int distance) {}
         return known.stream()

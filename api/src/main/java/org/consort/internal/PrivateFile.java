@@ -9,8 +9,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 
 /**
- * Reads a small text file with passwords or secrets. Only its owner may access it. Its group may also read it if it is
- * provided from outside, as in Kubernetes.
+ * Reads a small text file that contains passwords or secrets, and checks the file's permissions. Only the file's owner
+ * may have access. If the file is provided from outside, as in Kubernetes, its POSIX group may also have read access.
  */
 public final class PrivateFile {
 
@@ -21,8 +21,8 @@ public final class PrivateFile {
     /**
      * Reads the file as UTF-8, without a byte order mark.
      *
-     * @throws IllegalArgumentException if the file does not exist, if others can read or change it, if it has more than
-     *     64 KiB, or if it is not text; the message has none of its content
+     * @throws IllegalArgumentException if the file does not exist, if other users can read or change it, if it has more
+     *     than 64 KiB, or if it is not text; the message never contains the file's content
      */
     public static String read(Path file) {
         try {
@@ -41,7 +41,10 @@ public final class PrivateFile {
         }
     }
 
-    /** What to do about a file that others can read or change. Empty if {@link #read} accepts its permissions. */
+    /**
+     * Returns advice on how to fix the permissions of a file that other users can read or change. Returns empty if
+     * {@link #read} accepts the file's permissions.
+     */
     public static Optional<String> howToProtect(Path file) throws IOException {
         FileStore store = Files.getFileStore(file);
         if (!store.supportsFileAttributeView("posix")) {
@@ -53,7 +56,10 @@ public final class PrivateFile {
         return howToProtect(file, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)), isProvided);
     }
 
-    /** A provided file is on a read-only mount, or only root can change it. */
+    /**
+     * Returns advice on how to fix the given POSIX permissions, or empty if they are acceptable. {@code isProvided} is
+     * true if the file is on a read-only mount, or only root can change it.
+     */
     static Optional<String> howToProtect(Path file, String permissions, boolean isProvided) {
         if (permissions.matches(isProvided ? "....-.--." : "...--.--.")) {
             return Optional.empty();

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import org.consort.spi.access.Role;
 
 /**
- * The tokens of clients, from a file of lines {@code NAME = TOKEN}, or {@code NAME:ROLE = TOKEN} for less than all
- * rights. Only their digests are kept in memory. Thread-safe.
+ * Authenticates clients against the access tokens in a file. Each line has the form {@code NAME = TOKEN}, which grants
+ * all rights, or {@code NAME:ROLE = TOKEN}, which grants only the rights of that role. Only the digests of the tokens
+ * are kept in memory. Thread-safe.
  */
 public final class TokenFile {
 
@@ -27,9 +28,10 @@ public final class TokenFile {
     private volatile Content content;
 
     /**
-     * What the file contained.
+     * The cached content of the file.
      *
-     * @param version changes whenever the file does; empty if it could not be read
+     * @param version a summary of the file's attributes that changes whenever the file changes; empty if the file could
+     *     not be read
      */
     private record Content(String version, List<Token> tokens) {}
 
@@ -46,18 +48,21 @@ public final class TokenFile {
     }
 
     /**
-     * Reads a file. It is read again whenever it has changed.
+     * Reads a token file. The returned object reloads the file whenever the file has changed.
      *
-     * @param owner the configuration that names the file, for messages
-     * @param errors gets a message when a change makes the file invalid
-     * @throws IllegalArgumentException if it does not exist, other users can read it, or a line is invalid; the message
-     *     contains no token
+     * @param owner the configuration that names the file, for error messages
+     * @param errors receives a message when a change makes the file invalid
+     * @throws IllegalArgumentException if the file does not exist, other users can read it, or a line is invalid; the
+     *     message contains no token
      */
     public static TokenFile read(Path file, String owner, Consumer<String> errors) {
         return new TokenFile(file, owner, errors);
     }
 
-    /** The current tokens. An invalid file has none: the change may have been meant to revoke one. */
+    /**
+     * Returns the current tokens, after reloading the file if it has changed. If the file is invalid, no token is
+     * accepted, because the edit may have been meant to revoke a token.
+     */
     private List<Token> tokens() {
         Content last = content;
         String version = version(file);
@@ -84,7 +89,7 @@ public final class TokenFile {
                             file, isUnix ? "unix:fileKey,size,lastModifiedTime,mode" : "size,lastModifiedTime")
                     .toString();
         } catch (IOException e) {
-            // Reading the file reports the reason.
+            // Safe to ignore: the following attempt to read the file reports the error.
             return "";
         }
     }
@@ -131,8 +136,8 @@ public final class TokenFile {
     }
 
     /**
-     * The client of the token in an {@code Authorization} header, as bearer token or as the password of any user. Empty
-     * if the header has no token of the file.
+     * Returns the client whose token is in an {@code Authorization} header, either as a bearer token or as the Basic
+     * password with any user name. Returns empty if the header contains none of the file's tokens.
      */
     public Optional<Client> clientOfHeader(String authorization) {
         int space = authorization.indexOf(' ');
@@ -155,7 +160,8 @@ public final class TokenFile {
     }
 
     /**
-     * The client that has this token; empty if there is none. The time that this takes reveals nothing about a token.
+     * Returns the client that has this token, or empty if there is none. The running time reveals nothing about the
+     * valid tokens, which prevents timing attacks.
      */
     public Optional<Client> client(String shown) {
         byte[] digest = digest(shown);

@@ -11,10 +11,10 @@ import org.consort.spi.memory.RegionView;
 /** A read that runs later, on another thread than the session's. */
 record DeferredRead<T>(long offset, int length, BiFunction<RegionView, StoreBuffer, T> reader) {
 
-    /** Runs the read, on any thread. */
+    /** Runs the read and returns its outcome. May be called from any thread. */
     Outcome<T> done(Session session, String region, StoreBuffer seen) {
         try {
-            // Taken before the read, which sees at least this much.
+            // Take the position before the read, so that the read reflects at least all entries up to this position.
             Receipt position = session.memory().position();
             Supplier<T> looks = () -> {
                 RegionView here = session.backend().regionView(region).orElseThrow(() -> StableReader.missing(region));

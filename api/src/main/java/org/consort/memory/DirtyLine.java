@@ -1,23 +1,26 @@
 package org.consort.memory;
 
-/** 64 bytes, and a bit for each that says whether it was written. */
+/** A 64-byte line of buffered writes, with a bit mask that records which of the bytes were written. */
 final class DirtyLine {
 
     static final int BYTES = 64;
 
-    /** The overhead of a run in an entry, in bytes. */
+    /** The overhead of each run of consecutive written bytes in a log entry, in bytes. */
     static final int RUN_BYTES = 12;
 
     private final byte[] bytes = new byte[BYTES];
     private long written;
 
-    /** Writes {@code count} bytes, at least one, from this position of the source. */
+    /**
+     * Copies {@code count} bytes from index {@code from} of the source to index {@code at} of this line, and marks them
+     * as written. The count must be at least 1.
+     */
     void put(int at, byte[] source, int from, int count) {
         System.arraycopy(source, from, bytes, at, count);
         written |= -1L >>> BYTES - count << at;
     }
 
-    /** All bytes. Must not be modified. */
+    /** Returns the backing array, including the bytes that were not written. The caller must not modify it. */
     byte[] bytes() {
         return bytes;
     }
@@ -30,17 +33,17 @@ final class DirtyLine {
         return (written >>> at & 1) != 0;
     }
 
-    /** The first byte from this on that was written; 64 if there is none. */
+    /** Returns the index of the first written byte at or after {@code from}, or 64 if there is none. */
     int next(int from) {
         return from >= BYTES ? BYTES : Math.min(BYTES, from + Long.numberOfTrailingZeros(written >>> from));
     }
 
-    /** The first byte from this on that was not written; 64 if there is none. */
+    /** Returns the index of the first unwritten byte at or after {@code from}, or 64 if there is none. */
     int end(int from) {
         return Math.min(BYTES, from + Long.numberOfTrailingZeros(~(written >>> from)));
     }
 
-    /** The bytes that it takes in an entry. */
+    /** Returns the number of bytes that this line's writes occupy in a log entry. */
     int cost() {
         return Long.bitCount(written) + RUN_BYTES * Long.bitCount(written & ~(written << 1));
     }

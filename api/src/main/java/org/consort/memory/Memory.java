@@ -15,8 +15,9 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Shared memory: regions of bytes that are replicated at every member, and changed in the order of the group's log.
  *
- * <p>Get it with {@code group.get(Memory.class)}, or as an OSGi service with the property {@code consort.group}. The
- * object remains valid until the node leaves the group. Read and write bytes through a {@link Session}:
+ * <p>Get an instance with {@code group.get(Memory.class)}, or as an OSGi service with the property
+ * {@code consort.group}. The object remains valid until the node leaves the group. Read and write bytes through a
+ * {@link Session}:
  *
  * <pre>{@code
  * memory.create("board", 1 << 20).join();
@@ -35,10 +36,10 @@ import org.osgi.annotation.versioning.ProviderType;
  * <tr><td>plain</td>
  *     <td>this member's current replica, a prefix of the log, overlaid with the session's own unreleased writes</td>
  *     <td>kept in the session until its next ordered write</td>
- *     <td>old values for as long as this member lags; no writes of others until they release them; two sessions that both miss
+ *     <td>old values for as long as this member lags; other sessions' writes are invisible until they are released; two sessions that both miss
  *     the other's write (store buffering); lost updates between a read and a write</td></tr>
  * <tr><td>acquire, release</td>
- *     <td>the same, but not before the session's last ordered operation</td>
+ *     <td>like a plain read, but only after the session's last ordered operation has completed</td>
  *     <td>publishes everything that the session has written, including this write, as one entry: visible all at once</td>
  *     <td>old values; lost updates. No store buffering</td></tr>
  * <tr><td>volatile</td>
@@ -65,10 +66,11 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface Memory {
 
     /**
-     * Creates a region of zeros. If a region of this name and size already exists, that one is used. Returns the index
-     * of the entry that created it. Rejected with {@link MemoryError#REGION_EXISTS} if it has another size, and with
-     * {@link MemoryError#QUOTA} if the total size of all regions would exceed the memory budget, or this node's setting
-     * {@code memory.limit.bytes} if it has one. Memory is allocated as bytes are written, 64 KiB at a time.
+     * Creates a region that is filled with zeros. If a region of this name and size already exists, the existing region
+     * is used. Returns the index of the entry that created the region. Rejected with {@link MemoryError#REGION_EXISTS}
+     * if the existing region has another size, and with {@link MemoryError#QUOTA} if the total size of all regions
+     * would exceed the memory budget, or this node's setting {@code memory.limit.bytes} if it has one. Memory is
+     * allocated as bytes are written, 64 KiB at a time.
      *
      * @throws IllegalArgumentException if the name is invalid, or the size not from 1 to
      *     {@link RegionInfo#MAX_SIZE_BYTES}
@@ -86,19 +88,20 @@ public interface Memory {
     Map<String, RegionInfo> regions();
 
     /**
-     * Waits until this many parties have arrived at a barrier. When the last one arrives, all of them pass. A member
-     * that leaves the view or rejoins while it waits no longer counts, and neither does a party whose outcome is
-     * unknown. A member can arrive several times, and counts each time. Rejected with
-     * {@link MemoryError#PARTIES_MISMATCH} if others wait there for another number of parties. To give up, cancel or
-     * complete the future itself, not one that depends on it. The party no longer counts once its withdrawal, or this
-     * member's next arrival, is in the log.
+     * Waits until the given number of parties have arrived at a barrier. When the last party arrives, all of them pass.
+     * A party no longer counts if its member leaves the view or rejoins while it waits, or if its outcome is unknown. A
+     * member can arrive several times, and each arrival counts as a party. Rejected with
+     * {@link MemoryError#PARTIES_MISMATCH} if other parties are waiting at the barrier with a different number of
+     * parties. To stop waiting, cancel or complete the returned future itself, not a dependent future. The party no
+     * longer counts once its withdrawal, or this member's next arrival, is in the log.
      *
      * <p>Rejected with {@link MemoryError#PARTY_LEFT} within about 5 s if a party's member has left this node's view.
-     * The parties are those that wait, and those with which this node last passed the barrier. If it has not passed it
-     * yet, or not since a party left, any member counts as one. Arrive again to wait for a replacement. Each call is a
-     * new party, and is rejected in turn; a {@link Session} is rejected only once.
+     * This check covers the parties that are waiting, and the parties with which this node last passed the barrier. If
+     * this node has not passed the barrier yet, or not since a party left, every member counts as a party. Arrive again
+     * to wait for a replacement. Each call of this method is a new party, and so is rejected again for the same
+     * departure; a {@link Session} is rejected only once.
      *
-     * <p>{@link Session#awaitBarrier} releases what the session has written before it waits.
+     * <p>{@link Session#awaitBarrier} releases the session's writes before it waits.
      *
      * @throws IllegalArgumentException if the name is invalid, or the number of parties not from 1 to
      *     {@link BarrierResult#MAX_PARTIES}
@@ -122,12 +125,12 @@ public interface Memory {
     Registration watch(RegionWatch watch, RegionListener listener);
 
     /**
-     * Completes when this member has everything that was acknowledged or read anywhere before the call. Later reads at
-     * this member are no older than that.
+     * Returns a future that completes when this member's replica contains everything that was acknowledged or read
+     * anywhere before the call. Later reads at this member see at least that state.
      */
     CompletableFuture<Receipt> sync();
 
-    /** The last log entry that this member's replica contains. */
+    /** Returns the position of the last log entry that this member's replica contains. */
     Receipt position();
 
     /** The model's statistics, sorted by name. */

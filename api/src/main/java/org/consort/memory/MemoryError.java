@@ -12,7 +12,7 @@ public enum MemoryError implements org.consort.ErrorCode {
     OUT_OF_RANGE,
     /** The offset of an atomic operation is not a multiple of the number's width. */
     MISALIGNED,
-    /** Others wait at the barrier for another number of parties. */
+    /** Other parties are waiting at the barrier with a different number of parties. */
     PARTIES_MISMATCH,
     /** The party was withdrawn from the barrier. */
     WITHDRAWN,

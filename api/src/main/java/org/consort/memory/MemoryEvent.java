@@ -11,7 +11,7 @@ import java.nio.ByteOrder;
  */
 public record MemoryEvent(long offset, ByteBuffer bytes) {
 
-    /** The bytes, little-endian; each call returns a new view. */
+    /** Returns the new bytes. Each call returns a new read-only, little-endian view. */
     @Override
     public ByteBuffer bytes() {
         return bytes.asReadOnlyBuffer().order(ByteOrder.LITTLE_ENDIAN);

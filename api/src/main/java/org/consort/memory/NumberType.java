@@ -52,17 +52,17 @@ public final class NumberType<T> {
         return ALL;
     }
 
-    /** Its size in bytes. */
+    /** Returns the size of a number of this type, in bytes. */
     public int width() {
         return primitive.width();
     }
 
-    /** Whether it is a whole number. */
+    /** Returns true if this is an integer type. */
     public boolean isIntegral() {
         return primitive.isIntegral();
     }
 
-    /** The bits of a number; the other bits are 0. */
+    /** Returns the raw bits of a number in the low-order bytes of a {@code long}. The remaining bits are 0. */
     public long bits(T number) {
         return bits.applyAsLong(number) & primitive.mask();
     }

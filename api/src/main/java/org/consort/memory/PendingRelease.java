@@ -9,7 +9,9 @@ import org.consort.spi.memory.ReleasedWrites;
 import org.consort.spi.memory.WrittenRange;
 import org.jspecify.annotations.Nullable;
 
-/** A write set that a session has published, with its outcome as far as this member knows it. */
+/**
+ * A write set that a session has submitted to the log, together with its outcome as far as it is known at this member.
+ */
 final class PendingRelease implements ReleasedWrites {
 
     private final WriteSet writes;
@@ -37,7 +39,10 @@ final class PendingRelease implements ReleasedWrites {
         fate = outcome;
     }
 
-    /** The future of its outcome; empty until it is submitted. Only for the session's thread. */
+    /**
+     * Returns the future of this release's outcome, or empty if the release has not been submitted yet. Must be called
+     * on the session's thread.
+     */
     Optional<CompletableFuture<Outcome<Long>>> reply() {
         return Optional.ofNullable(reply);
     }

@@ -18,12 +18,12 @@ import org.consort.spi.memory.RegionView;
  * {@link Memory} describes. Use it only on the session's thread.
  *
  * <p><em>Plain</em> access uses this member's replica. A read takes a few nanoseconds, and needs no lock and no
- * allocation, as long as the session has no unreleased writes. Each read sees one log position, wherever its bytes are:
- * a number is never torn, and an entry is never seen partially. A range of up to {@link #MAX_READ_BYTES} is read as a
- * whole.
+ * allocation, as long as the session has no unreleased writes. Each read sees the region as of one log position,
+ * whatever its offset: a number is never torn, and an entry is never seen partially. A range of up to
+ * {@link #MAX_READ_BYTES} is read as a whole.
  *
  * <p>Access outside the region throws {@link IndexOutOfBoundsException}. If the region does not exist at this member,
- * plain access throws {@link RejectedException}, and all other modes fail with it.
+ * plain access throws {@link RejectedException}, and the futures of all other modes fail with that exception.
  */
 public final class Region {
 
@@ -49,7 +49,7 @@ public final class Region {
         return at(0, 0).sizeBytes();
     }
 
-    // Plain
+    // Plain access
 
     /** Reads 1 byte. */
     public byte getByte(long offset) {
@@ -144,7 +144,7 @@ public final class Region {
 
     // Acquire and release
 
-    /** Reads this member's replica, once all earlier requests of the session have completed. */
+    /** Reads a number from this member's replica, once all earlier requests of the session have completed. */
     public <T> CompletableFuture<T> getAcquire(NumberType<T> type, long offset) {
         return readWhenReady(session.acquire(), number(type, offset));
     }
@@ -154,7 +154,10 @@ public final class Region {
         return readWhenReady(session.acquire(), bytes(offset, length));
     }
 
-    /** Writes, and publishes this write and all others of the session as one entry. Returns its index. */
+    /**
+     * Writes a number, and publishes this write and all other unreleased writes of the session as one log entry.
+     * Returns the index of that entry.
+     */
     public <T> CompletableFuture<Long> setRelease(NumberType<T> type, long offset, T value) {
         return attempt(() -> {
             set(offset, type.width(), type.bits(value));
@@ -162,7 +165,10 @@ public final class Region {
         });
     }
 
-    /** Writes bytes, and publishes them and all other writes of the session as one entry. Returns its index. */
+    /**
+     * Writes bytes, and publishes them and all other unreleased writes of the session as one log entry. Returns the
+     * index of that entry.
+     */
     public CompletableFuture<Long> setRelease(long offset, byte[] bytes) {
         return attempt(() -> {
             set(offset, bytes);
@@ -172,17 +178,17 @@ public final class Region {
 
     // Bounded staleness
 
-    /** Reads this member's replica, once it is fresh enough. */
+    /** Reads a number from this member's replica, once the replica meets the staleness bound. */
     public <T> CompletableFuture<T> get(NumberType<T> type, long offset, StalenessBound bound) {
         return readWhenReady(session.syncIfStale(bound), number(type, offset));
     }
 
-    /** Reads up to {@link #MAX_READ_BYTES} bytes, once this member's replica is fresh enough. */
+    /** Reads up to {@link #MAX_READ_BYTES} bytes, once this member's replica meets the staleness bound. */
     public CompletableFuture<byte[]> get(long offset, int length, StalenessBound bound) {
         return readWhenReady(session.syncIfStale(bound), bytes(offset, length));
     }
 
-    // Volatile
+    // Volatile access
 
     /** Reads a number linearizably. The session also sees its own unreleased writes. */
     public <T> CompletableFuture<T> getVolatile(NumberType<T> type, long offset) {
@@ -210,7 +216,8 @@ public final class Region {
         return setRelease(offset, bytes);
     }
 
-    // Atomic. All publish what the session has written, before the operation and in the same entry.
+    // Atomic operations. Each of them also publishes the session's unreleased writes, in the same log entry and before
+    // the operation itself.
 
     /** Sets the value if the current one is the expected one, bit for bit. Returns whether the value was set. */
     public <T> CompletableFuture<Boolean> compareAndSet(NumberType<T> type, long offset, T expected, T value) {
@@ -316,7 +323,7 @@ public final class Region {
         return StableReader.retrying(() -> StableReader.number(at(offset, width), own(), offset, width));
     }
 
-    /** The region's bytes, after a check that the range is in the region. */
+    /** Returns the current view of the region, after checking that the given range lies within the region. */
     private RegionView at(long offset, long length) {
         if (view.stamp() == RegionView.ENDED) {
             view = session.backend().regionView(name).orElseThrow(() -> StableReader.missing(name));
@@ -351,7 +358,10 @@ public final class Region {
                 offset, length, (view, own) -> StableReader.bytes(view, own, offset, new byte[length]));
     }
 
-    /** Reads later, on another thread, with everything that the session has written until now. */
+    /**
+     * Performs the read when {@code ready} completes, possibly on another thread. The read sees everything that the
+     * session has written up to this call.
+     */
     private <T> CompletableFuture<T> readWhenReady(CompletableFuture<Receipt> ready, DeferredRead<T> read) {
         StoreBuffer seen = seen(read);
         return ValueFuture.of(Outcome.of(ready)
@@ -364,8 +374,8 @@ public final class Region {
             RegionView here = at(read.offset(), read.length());
             return now.isEmpty() ? new StoreBuffer() : now.part(here.id(), read.offset(), read.length());
         } catch (ConsortException e) {
-            // The region may exist when the read runs. It may be the one that was here last, with the session's writes
-            // to it.
+            // The region is unavailable now, but may exist by the time the read runs. It may then be the same region as
+            // in the last view, so include the session's writes to that region.
             return now.isEmpty() ? new StoreBuffer() : now.part(view.id(), read.offset(), read.length());
         }
     }

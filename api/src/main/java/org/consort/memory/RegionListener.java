@@ -15,8 +15,8 @@ public interface RegionListener {
 
     /**
      * Reports that the listener missed the writes after index {@code after}, up to and including {@code to}. This
-     * happens if the listener is too slow, or if this node was out of the group. The watch continues after them.
-     * Reading the range now shows at least all of these writes.
+     * happens if the listener is too slow, or if this node was out of the group. The watch continues after the missed
+     * writes. Reading the range now shows at least all of these writes.
      *
      * @param after the last index up to which the listener was notified of everything; may be {@code to} or greater if
      *     this node has adopted the state of another part of the group
@@ -24,6 +24,9 @@ public interface RegionListener {
      */
     void compacted(long after, long to);
 
-    /** The region was dropped. If a region of the same name is created later, the watch continues with that. */
+    /**
+     * Called when the region has been dropped. If a region of the same name is created later, the watch continues with
+     * the new region.
+     */
     default void dropped(long index) {}
 }

@@ -26,11 +26,11 @@ import org.consort.spi.memory.ReleasedWrites;
  *
  * <p>The write set survives view changes, rejoins and updates of the model's bundle, but is lost when the process ends.
  * If a release succeeds, every member gets its writes as one entry. If it is rejected or not executed, the writes stay
- * in the write set, to be released again or {@linkplain #discard discarded}. If its outcome is unknown, they leave the
- * write set; read the bytes to find out whether they were applied.
+ * in the write set, to be released again or {@linkplain #discard discarded}. If its outcome is unknown, the writes are
+ * removed from the write set; read the bytes to find out whether they were applied.
  *
- * <p>The log has the requests of a session in the order in which the session made them. You do not have to wait between
- * requests for that. An acquire or a volatile read waits for the outcomes of all earlier requests of the session.
+ * <p>The requests of a session appear in the log in the order in which the session made them, even if you do not wait
+ * between requests. An acquire or a volatile read waits for the outcomes of all earlier requests of the session.
  */
 public final class Session {
 
@@ -42,7 +42,10 @@ public final class Session {
 
     private static final Pattern BARRIER_NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
-    /** When this member was last known to have everything, and at which position. */
+    /**
+     * The time and the log index at which this member's replica was last confirmed to be up to date. {@code ever} is
+     * false until the first confirmation.
+     */
     private record Confirmed(boolean ever, long index, long nanos) {}
 
     private final Memory memory;
@@ -51,12 +54,15 @@ public final class Session {
     private final BarrierParty party = new BarrierParty();
     private final StoreBuffer own = new StoreBuffer();
     private final List<CompletableFuture<?>> replies = new ArrayList<>();
-    /** The open arrivals at barriers that followed a release, by the futures that their callers have. */
+    /**
+     * The pending barrier arrivals that were submitted after a release had completed. Each key is the future that the
+     * caller waits on, and its value is the future of the arrival itself.
+     */
     private final Map<CompletableFuture<?>, CompletableFuture<?>> arrivals = new ConcurrentHashMap<>();
 
     private boolean clean = true;
 
-    /** Written on the callback thread. */
+    /** The most recent confirmation that the replica was up to date. Written on the callback thread. */
     private volatile Confirmed confirmed = new Confirmed(false, 0, 0);
 
     private Session(Memory memory, LongSupplier nanoTime) {
@@ -83,21 +89,21 @@ public final class Session {
         return new Session(memory, nanoTime);
     }
 
-    /** A region as this session sees it. It does not have to exist yet. */
+    /** Returns a handle for accessing the named region through this session. The region does not have to exist yet. */
     public Region region(String name) {
         return new Region(this, name);
     }
 
     /**
-     * Publishes the write set as one entry, and returns its index. If there is nothing to publish, no entry is needed:
-     * the call waits for the pending releases of this session, and fails with the first of their failures.
+     * Publishes the write set as one entry, and returns the entry's index. If there is nothing to publish, no entry is
+     * needed: the call waits for the pending releases of this session, and fails with the first of their failures.
      */
     public CompletableFuture<Long> release() {
         absorb();
         return ValueFuture.of(own.waiting().isEmpty() ? releaseAll() : publishWrites());
     }
 
-    /** Succeeds only if both the write set and the writes of all pending releases are published. */
+    /** Publishes the write set. The result is a success only if all pending releases also succeed. */
     private CompletableFuture<Outcome<Long>> releaseAll() {
         absorb();
         List<CompletableFuture<Outcome<Long>>> pending = own.pendingReplies();
@@ -113,14 +119,17 @@ public final class Session {
         return Outcome.of(publish(Optional.empty(), nothing -> 0L)).thenApply(Session::index);
     }
 
-    /** Completes when all earlier requests of this session have completed. Later reads are not older than that. */
+    /**
+     * Returns a future that completes when all earlier requests of this session have completed. Later reads see at
+     * least the state at that point.
+     */
     public CompletableFuture<Receipt> acquire() {
         return ValueFuture.of(ordered().thenApply(decided -> here(memory.position())));
     }
 
     /**
-     * Completes when this member has everything that was acknowledged or read anywhere before the call, and all earlier
-     * requests of this session have completed.
+     * Returns a future that completes when this member's replica contains everything that was acknowledged or read
+     * anywhere before the call, and all earlier requests of this session have completed.
      */
     public CompletableFuture<Receipt> sync() {
         long nanos = nanoTime.getAsLong();
@@ -143,9 +152,9 @@ public final class Session {
     }
 
     /**
-     * Releases, and if that and all pending releases of this session succeed, waits at a barrier; see
-     * {@link Memory#awaitBarrier}. A party that passes sees everything that the other parties released before they
-     * arrived.
+     * Releases the write set and then, if this release and all pending releases of this session succeed, waits at a
+     * barrier; see {@link Memory#awaitBarrier}. A party that passes sees everything that the other parties released
+     * before they arrived.
      *
      * <p>After {@link MemoryError#PARTY_LEFT}, no barrier rejects this session for the same departure again. So the
      * next call waits for a replacement for as long as it takes, or until another member leaves.
@@ -157,7 +166,8 @@ public final class Session {
             throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
                     + BarrierResult.MAX_PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
         }
-        // This call may come from a stage that runs before the one that passes the cancellation on.
+        // First withdraw the earlier arrivals whose callers have stopped waiting. This method may be called from a
+        // completion stage that runs before the stage that propagates the cancellation.
         arrivals.forEach((passed, arrival) -> {
             if (passed.isDone()) {
                 arrival.cancel(false);
@@ -183,7 +193,8 @@ public final class Session {
         return ValueFuture.of(passed);
     }
 
-    @SuppressWarnings("unchecked") // The backend's package does not depend on this one, so it can't name the type.
+    // The backend's package must not depend on this package, so its method can't declare the result type.
+    @SuppressWarnings("unchecked")
     private CompletableFuture<BarrierResult> awaitAsParty(String name, int parties) {
         return (CompletableFuture<BarrierResult>) backend.awaitBarrier(name, parties, party);
     }
@@ -199,8 +210,8 @@ public final class Session {
     }
 
     /**
-     * Discards everything that was written and not released. Pending releases continue, and their writes come back if
-     * they are rejected.
+     * Discards all unreleased writes. Pending releases continue, and their writes return to the write set if they are
+     * rejected.
      */
     public void discard() {
         absorb();
@@ -208,13 +219,16 @@ public final class Session {
         absorb();
     }
 
-    /** The approximate size of an entry with the write set, in bytes; 0 if there is nothing to release. */
+    /**
+     * Returns the approximate size, in bytes, of the log entry that would publish the write set, or 0 if there is
+     * nothing to release.
+     */
     public long unreleasedBytes() {
         absorb();
         return own.waiting().cost();
     }
 
-    // For regions.
+    // Package-private methods for Region.
 
     Memory memory() {
         return memory;
@@ -233,7 +247,7 @@ public final class Session {
         return own;
     }
 
-    /** Processes the outcomes of earlier publications. */
+    /** Updates the store buffer with the outcomes of the releases that have been settled since the last call. */
     void absorb() {
         own.absorb();
         clean = own.isEmpty();
@@ -253,7 +267,7 @@ public final class Session {
         clean = false;
     }
 
-    /** Publishes the write set, with an atomic operation after it. */
+    /** Publishes the write set as one log entry, optionally followed by an atomic operation in the same entry. */
     <T> CompletableFuture<T> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
         absorb();
         PendingRelease pending = own.publish(atomic);
@@ -277,19 +291,23 @@ public final class Session {
         return ValueFuture.of(reply.thenApply(told -> told.map(value)));
     }
 
-    /** Completes when all requests of this session are decided. */
+    /** Returns a future that completes when all requests that this session has submitted so far have completed. */
     CompletableFuture<?> ordered() {
         replies.removeIf(CompletableFuture::isDone);
-        // Only futures that are derived from the memory's own throw if a callback waits for them.
+        // Derive the result from one of the model's own futures. Only such futures throw an exception if a callback
+        // waits for them, which prevents a deadlock.
         return replies.isEmpty()
                 ? completed(true)
                 : replies.get(0)
                         .runAfterBoth(CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), () -> {});
     }
 
-    /** A completed future of this group. Its callbacks can't wait for the futures that depend on it. */
+    /**
+     * Returns a completed future of this group. Futures that depend on it throw an exception if one of the group's
+     * callbacks waits for them.
+     */
     private <T> CompletableFuture<T> completed(T value) {
-        // The backend's own future has failed if the model's bundle is being updated.
+        // Do not use the backend's future itself, because it has already failed if the model's bundle is being updated.
         CompletableFuture<T> future = backend.future().newIncompleteFuture();
         future.complete(value);
         return future;
@@ -317,7 +335,10 @@ public final class Session {
         return new Outcome.Done<>(position, position);
     }
 
-    /** The outcome with the index at which the request was executed. */
+    /**
+     * Converts a successful outcome to one whose value is the log index at which the request was executed. A failure is
+     * returned unchanged.
+     */
     static Outcome<Long> index(Outcome<?> reply) {
         return reply instanceof Outcome.Done<?> done
                 ? new Outcome.Done<>(done.receipt(), done.receipt().index())

@@ -5,7 +5,10 @@ import java.util.function.Supplier;
 import org.consort.RejectedException;
 import org.consort.spi.memory.RegionView;
 
-/** Reads a region's bytes repeatedly, until it has seen them as of one log position. */
+/**
+ * Reads a region's bytes optimistically, as with a seqlock. A read is retried until it has seen all of its bytes as of
+ * one log position.
+ */
 final class StableReader {
 
     private static final int SPINS = 64;
@@ -13,7 +16,10 @@ final class StableReader {
 
     private StableReader() {}
 
-    /** A number of a replica, with what the session has written over it. Any thread, if the writes do not change. */
+    /**
+     * Reads a number from the replica, overlaid with the session's own writes. May be called from any thread, as long
+     * as the store buffer is not modified concurrently.
+     */
     static long number(RegionView view, StoreBuffer own, long offset, int width) {
         for (int tries = 0; ; tries++) {
             long stamp = view.stamp();
@@ -28,7 +34,7 @@ final class StableReader {
         }
     }
 
-    /** Bytes of a replica, with what the session has written over them. */
+    /** Reads bytes from the replica into the array, overlaid with the session's own writes. */
     static byte[] bytes(RegionView view, StoreBuffer own, long offset, byte[] into) {
         for (int tries = 0; ; tries++) {
             long stamp = view.stamp();
@@ -44,7 +50,7 @@ final class StableReader {
         }
     }
 
-    /** Bits of a number that may lie in two words. */
+    /** Returns the bits of a number that may span two 8-byte words. */
     private static long bits(RegionView view, long offset, int width) {
         int shift = (int) (offset & 7) * 8;
         long bits = view.word(offset >>> 3) >>> shift;
@@ -66,7 +72,10 @@ final class StableReader {
         }
     }
 
-    /** Repeats a read for as long as it finds bytes that were replaced by those of another state. */
+    /**
+     * Runs a read, and retries it whenever the region view that it used has become invalid, for example because the
+     * member adopted another state.
+     */
     static <T> T retrying(Supplier<T> read) {
         for (int tries = 0; ; tries++) {
             try {
@@ -77,7 +86,10 @@ final class StableReader {
         }
     }
 
-    /** The thread that writes the entry will finish soon, because it never waits while it writes. */
+    /**
+     * Spins or parks briefly before a retry. The wait is short, because the thread that applies an entry never blocks
+     * while it writes.
+     */
     private static void pause(int tries) {
         if (tries < SPINS) {
             Thread.onSpinWait();
@@ -86,7 +98,7 @@ final class StableReader {
         }
     }
 
-    /** The view is no longer valid: get the region's current one. */
+    /** Signals that a region view is no longer valid, so the reader must look up the region's current view. */
     static final class Ended extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

@@ -13,16 +13,17 @@ import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.ReleasedWrites;
 
 /**
- * The writes of a session that it can't read from the replica yet: those that wait for a release, and those that were
- * published and are pending. Newer writes hide older ones: first those that wait, then those published last. Writes
- * that were applied, or whose outcome is unknown, are read from the replica.
+ * Holds the writes of a session that are not in the replica yet, so that the session can read its own writes. These are
+ * the unreleased writes, and the writes of pending releases. Newer writes take precedence over older writes: the
+ * unreleased writes come first, followed by the pending releases from newest to oldest. Writes that were applied, or
+ * whose outcome is unknown, are read from the replica.
  */
 final class StoreBuffer {
 
     private final Deque<PendingRelease> inFlight;
     private WriteSet waiting;
 
-    /** The size of an entry with all pending writes. */
+    /** The total size that the writes of all pending releases occupy in log entries, in bytes. */
     private long inFlightCost;
 
     StoreBuffer() {
@@ -42,17 +43,20 @@ final class StoreBuffer {
         return waiting;
     }
 
-    /** The approximate size of an entry with all undecided writes: all of them may have to wait for a release again. */
+    /**
+     * Returns the approximate size of a log entry with all unreleased and pending writes. Pending writes are included,
+     * because they become unreleased again if their release fails.
+     */
     long cost() {
         return waiting.cost() + inFlightCost;
     }
 
-    /** Discards the writes that wait for a release. */
+    /** Discards the unreleased writes. */
     void discard() {
         waiting = new WriteSet();
     }
 
-    /** Publishes all writes that wait. */
+    /** Moves all unreleased writes into a new pending release, and returns that release. */
     PendingRelease publish(Optional<AtomicOperation> atomic) {
         PendingRelease pending = new PendingRelease(waiting, atomic);
         inFlightCost += waiting.cost();
@@ -61,7 +65,7 @@ final class StoreBuffer {
         return pending;
     }
 
-    /** The outcomes of the pending publications that have writes, newest first. */
+    /** Returns the futures of the outcomes of the pending releases that contain writes, newest first. */
     List<CompletableFuture<Outcome<Long>>> pendingReplies() {
         List<CompletableFuture<Outcome<Long>>> replies = new ArrayList<>();
         inFlight.descendingIterator().forEachRemaining(pending -> {
@@ -73,8 +77,8 @@ final class StoreBuffer {
     }
 
     /**
-     * Processes publications that are settled. Writes that were returned wait again, except for bytes that were
-     * overwritten since.
+     * Removes the settled releases from the head of the queue. The writes of a release that had no effect become
+     * unreleased again, except for bytes that the session has overwritten since.
      */
     void absorb() {
         while (!inFlight.isEmpty() && inFlight.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
@@ -90,12 +94,18 @@ final class StoreBuffer {
         }
     }
 
-    /** The current writes in a range. The state of pending publications is evaluated only when the result is used. */
+    /**
+     * Returns a copy of this buffer for reading the given range later. The copy shares the pending releases, so their
+     * outcomes are evaluated when the copy is read, and not now.
+     */
     StoreBuffer part(long region, long offset, long length) {
         return new StoreBuffer(waiting.part(region, offset, length), inFlight);
     }
 
-    /** A number as the session sees it, given its bits in the replica. */
+    /**
+     * Overlays the session's own writes on the bits of a number that were read from the replica, and returns the
+     * result.
+     */
     long over(long region, long offset, int width, long replica) {
         long decided = waiting.mask(region, offset, width);
         long own = decided;
@@ -112,7 +122,7 @@ final class StoreBuffer {
         return replica & ~own | bits;
     }
 
-    /** The same for bytes, in place. */
+    /** Overlays the session's own writes, in place, on bytes that were read from the replica. */
     void over(long region, long offset, byte[] replica) {
         boolean[] decided = new boolean[replica.length];
         waiting.over(region, offset, replica, decided);

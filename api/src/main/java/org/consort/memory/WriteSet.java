@@ -9,12 +9,12 @@ import org.consort.spi.memory.WrittenRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exactly the bytes that were written: two members that write to different bytes of one word do not overwrite each
- * other. For one thread, or for several that only read.
+ * A set of buffered writes, tracked byte by byte, so that two members that write to different bytes of one word do not
+ * overwrite each other. Not thread-safe, although several threads may read it concurrently while it is not modified.
  */
 final class WriteSet {
 
-    /** By region, then by the number of the line. */
+    /** The written lines, indexed by region ID and then by line number. */
     private final TreeMap<Long, TreeMap<Long, DirtyLine>> regions = new TreeMap<>();
 
     private long cost;
@@ -23,7 +23,7 @@ final class WriteSet {
         return regions.isEmpty();
     }
 
-    /** The approximate size of an entry with it. */
+    /** Returns the approximate size of a log entry that contains these writes, in bytes. */
     long cost() {
         return cost;
     }
@@ -49,12 +49,15 @@ final class WriteSet {
         }
     }
 
-    /** A mask with all bits of those bytes of a number that were written. */
+    /**
+     * Returns a mask for the number at this offset, in which each byte that was written is {@code 0xff} and all other
+     * bytes are 0.
+     */
     long mask(long region, long offset, int width) {
         return number(region, offset, width, true);
     }
 
-    /** The bits of those bytes of a number that were written. */
+    /** Returns the written bytes of the number at this offset. Bytes that were not written are 0. */
     long bits(long region, long offset, int width) {
         return number(region, offset, width, false);
     }
@@ -83,7 +86,10 @@ final class WriteSet {
         return all;
     }
 
-    /** Copies each byte that this set has, unless a newer write has already decided it. */
+    /**
+     * Copies the written bytes of this range into {@code bytes}, and marks them in {@code decided}. Skips the positions
+     * that are already marked, because a newer write has determined their value.
+     */
     void over(long region, long offset, byte[] bytes, boolean[] decided) {
         TreeMap<Long, DirtyLine> lines = regions.get(region);
         for (int at = 0; lines != null && at < bytes.length; ) {
@@ -100,12 +106,12 @@ final class WriteSet {
         }
     }
 
-    /** Marks the bytes that this set has as decided, without copying them. */
+    /** Marks the positions of this set's written bytes in {@code decided}, without copying the bytes. */
     void decide(long region, long offset, boolean[] decided) {
         over(region, offset, new byte[decided.length], decided);
     }
 
-    /** A copy of its bytes in a range. */
+    /** Returns a new write set with only the writes that fall within the given range. */
     WriteSet part(long region, long offset, long length) {
         WriteSet part = new WriteSet();
         for (WrittenRange run : runs(region, regions.getOrDefault(region, new TreeMap<>()), offset, length)) {
@@ -114,7 +120,7 @@ final class WriteSet {
         return part;
     }
 
-    /** The bytes that this set has and the other does not. */
+    /** Returns a new write set with the bytes of this set that the other set has not written. */
     WriteSet without(WriteSet other) {
         WriteSet rest = new WriteSet();
         for (WrittenRange run : runs()) {
@@ -127,7 +133,10 @@ final class WriteSet {
         return rest;
     }
 
-    /** The bytes of both sets; where both have a byte, that of the other counts. */
+    /**
+     * Returns the union of both sets. Where both sets have written the same byte, the other set's value takes
+     * precedence.
+     */
     WriteSet under(WriteSet other) {
         WriteSet both = new WriteSet();
         runs().forEach(run -> both.put(run.region(), run.offset(), run.bytes()));
@@ -139,7 +148,7 @@ final class WriteSet {
         return mask(region, offset, 1) != 0;
     }
 
-    /** All runs, ordered by region and offset. */
+    /** Returns all runs of consecutive written bytes, ordered by region and offset. */
     List<WrittenRange> runs() {
         List<WrittenRange> runs = new ArrayList<>();
         regions.forEach((region, lines) -> runs.addAll(runs(region, lines, 0, Long.MAX_VALUE)));

@@ -18,7 +18,8 @@ public interface Incremental extends Replicated {
     void takeChanges(OutputStream out) throws IOException;
 
     /**
-     * Applies the changes of another object that had the same state.
+     * Applies the changes that {@code takeChanges} wrote at another object, which started from the same state as this
+     * object.
      *
      * @throws IOException if the changes can't be read; this object then stops serving
      */

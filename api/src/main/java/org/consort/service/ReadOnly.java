@@ -11,9 +11,10 @@ import java.lang.annotation.Target;
  * written to the log. The call is linearizable: it sees every call that had completed at any member before it began. It
  * may not see an earlier asynchronous call that is still pending.
  *
- * <p>Put it on the method of the interface or of the object. Only the replica's declaration counts. Consort can't check
- * the promise: if the method does change the state, the replicas diverge. While no replica can answer directly, as
- * during a failover, the call goes through the log like any other call, so the method may run more than once.
+ * <p>Put it on the method of the interface or of the object. Only the replica's declaration counts. Consort can't
+ * verify that the method is read-only: if the method does change the state, the replicas diverge. While no replica can
+ * answer directly, as during a failover, the call goes through the log like any other call, so the method may run more
+ * than once.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)

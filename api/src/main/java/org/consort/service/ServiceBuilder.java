@@ -69,13 +69,13 @@ public final class ServiceBuilder<T> {
      * <ul>
      *   <li>The code is the application's classes in the object's JAR, folder or bundle, and the classes that the
      *       object's class refers to. It excludes the JDK, OSGi, SLF4J and Consort.
-     *   <li>The parameters are the primitive values, enum constants, big numbers and durations that the object reaches
-     *       through final fields of the application's classes. Transient fields are ignored.
+     *   <li>The parameters are the primitive values, enum constants, big numbers and durations that are reachable from
+     *       the object through final fields of the application's classes. Transient fields are ignored.
      * </ul>
      *
      * <p>Name the release if the rules depend on anything else that is not part of the saved state. Without a name, a
-     * replica reports {@code MODEL_DEGRADED} if any other instance field, except a transient field, had another initial
-     * value than in a replica that executes the same calls.
+     * replica reports {@code MODEL_DEGRADED} if any other instance field, except a transient field, had an initial
+     * value that differs from its initial value in another replica that executes the same calls.
      *
      * @param releaseName 1 to 128 printable ASCII characters
      */
@@ -87,7 +87,8 @@ public final class ServiceBuilder<T> {
     /**
      * Registers the object with active replication: every replica of the serving {@link #release} executes every call,
      * in log order. The object must be deterministic. A caller gets a result when a majority of the replicas has
-     * computed it. A replica with another result is ejected from the service, and returns with the state of the others.
+     * computed it. A replica that computes a different result is ejected from the service, and rejoins it with the
+     * state of the other replicas.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */
@@ -96,8 +97,8 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Registers the object with hot standby: one replica executes the calls, and the others receive its state. If it
-     * fails, another one takes over. The object need not be deterministic.
+     * Registers the object with hot standby: one replica executes the calls, and the other replicas receive its state.
+     * If the executing replica fails, another replica takes over. The object need not be deterministic.
      *
      * @throws IllegalArgumentException see {@link Services#register}
      */

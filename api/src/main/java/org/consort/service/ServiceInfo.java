@@ -12,13 +12,16 @@ public final class ServiceInfo {
 
     /** The role of a member for a service. */
     public enum Role {
-        /** Its object serves calls. */
+        /** The member's object serves calls. */
         READY,
-        /** Its object is waiting for a checkpoint, or is loading the state. */
+        /** The member's object is waiting for a checkpoint, or is loading the state. */
         LOADING,
-        /** Its object was withdrawn, and it is writing the object's last checkpoint. */
+        /** The member's object was unregistered, and the member is writing the object's last checkpoint. */
         SAVING,
-        /** Its object executes no calls, because another {@linkplain ServiceBuilder#release release} serves. */
+        /**
+         * The member's object executes no calls, because the objects of another {@linkplain ServiceBuilder#release
+         * release} are serving.
+         */
         STANDBY
     }
 
@@ -128,12 +131,18 @@ public final class ServiceInfo {
         return interfaces;
     }
 
-    /** The index at which the service was bootstrapped; changes if it is bootstrapped again. */
+    /**
+     * Returns the log index at which the service was bootstrapped. The value changes if the service is bootstrapped
+     * again.
+     */
     public long generation() {
         return generation;
     }
 
-    /** The members that have an object: first those that serve, longest-serving first. */
+    /**
+     * Returns the members that have an object of this service. The serving replicas come first, starting with the one
+     * that has served longest.
+     */
     public List<Replica> replicas() {
         return replicas;
     }
@@ -149,7 +158,8 @@ public final class ServiceInfo {
     }
 
     /**
-     * Why this node's object does not serve, or which call has stalled it, as a message for operators; otherwise empty.
+     * Returns a message for operators that explains why this node's object is not serving, or which call has stalled
+     * it. The message is empty if there is no such problem.
      */
     public String detail() {
         return detail;

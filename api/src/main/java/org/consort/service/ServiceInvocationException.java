@@ -1,9 +1,9 @@
 package org.consort.service;
 
 /**
- * The service executed the call and threw an exception that the method does not declare, or whose class has no
- * constructor with a message. The call's effects before that are not undone. This represents the service's own
- * exception, so it is not a {@link org.consort.ConsortException}.
+ * Thrown to the caller when the service executed the call and threw an exception that the method does not declare, or
+ * whose class has no constructor with a message. Effects that the call had before it threw are not undone. This
+ * represents the service's own exception, so it is not a {@link org.consort.ConsortException}.
  */
 public final class ServiceInvocationException extends RuntimeException {
 
@@ -11,7 +11,7 @@ public final class ServiceInvocationException extends RuntimeException {
     private final String type;
 
     /**
-     * Creates an exception for what was thrown.
+     * Creates an exception that represents the exception thrown by the service.
      *
      * @param type name of the class that was thrown
      * @param message its message

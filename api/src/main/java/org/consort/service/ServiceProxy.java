@@ -49,7 +49,10 @@ final class ServiceProxy implements InvocationHandler {
                 : await(invocation);
     }
 
-    /** Repeats the call while it is certainly not executed, for a reason that passes. */
+    /**
+     * Makes a blocking call. Retries it with exponential backoff, until the timeout, while it fails as not executed for
+     * a transient reason.
+     */
     private @Nullable Object await(Invocation invocation) throws Throwable {
         long startNanos = System.nanoTime();
         Duration left = timeout;
@@ -61,7 +64,8 @@ final class ServiceProxy implements InvocationHandler {
                     throw e;
                 }
                 left = timeout.minusNanos(System.nanoTime() - startNanos);
-                // A last attempt that has no time for an answer would make the outcome unknown.
+                // Do not retry if little time is left. An attempt that timed out would turn "not executed" into an
+                // unknown outcome.
                 if (left.compareTo(timeout.dividedBy(10)) < 0) {
                     throw e;
                 }
@@ -69,7 +73,7 @@ final class ServiceProxy implements InvocationHandler {
         }
     }
 
-    /** Returns false if the thread is interrupted. */
+    /** Sleeps for the given time. Returns false if the thread is interrupted. */
     private static boolean pause(long nanos) {
         try {
             Blocking.await(new CompletableFuture<>(), nanos);

@@ -29,19 +29,23 @@ public record ServiceSpec<T>(
         Map<String, Object> properties,
         Optional<String> release) {
 
-    /** A stateless service whose name begins with this is removed when it has lost its last replica. */
+    /**
+     * The name prefix of temporary services. A stateless service whose name begins with this prefix is removed when it
+     * has lost its last replica.
+     */
     public static final String ENDPOINT_PREFIX = "endpoint.";
 
-    /** Every member that replicates the service executes each call. */
+    /** The name of the algorithm in which every member that replicates the service executes each call. */
     public static final String ACTIVE = "active";
 
-    /** One member executes the calls, and the others follow its state. */
+    /** The name of the algorithm in which one member executes the calls, and the other members receive its state. */
     public static final String HOT_STANDBY = "hot-standby";
 
     /**
      * Checks the configuration.
      *
-     * @throws IllegalArgumentException says what is wrong and what to do
+     * @throws IllegalArgumentException if the configuration is invalid; the message explains what is wrong and what to
+     *     do
      */
     public ServiceSpec {
         Objects.requireNonNull(algorithm);

@@ -18,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * Makes plain objects highly available. Each replica of a service is an object at one member, and every call that is
  * not {@linkplain ReadOnly read-only} is an entry of the group's log. All members keep the service's state, as a
- * checkpoint and the entries since.
+ * checkpoint and the entries that follow it.
  *
  * <pre>{@code
  * Services services = group.get(Services.class);
@@ -27,8 +27,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * counter.add(5);
  * }</pre>
  *
- * <p>Get it with {@code group.get(Services.class)}, or as an OSGi service with the property {@code consort.group}. The
- * object and its proxies remain valid for as long as the node takes part in the group.
+ * <p>Get an instance with {@code group.get(Services.class)}, or as an OSGi service with the property
+ * {@code consort.group}. The object and its proxies remain valid for as long as the node takes part in the group.
  *
  * <p>A call returns a result, or throws one of these: an exception of the service itself; {@link NotExecutedException}
  * if it was not executed; {@link OutcomeUnknownException} if it may have been. Names of services have 1 to 64
@@ -51,10 +51,10 @@ public interface Services {
     /**
      * Registers an object as this node's replica of a service. It starts serving when it has the service's state, and
      * serves until the registration is closed. If no other member's object serves, calls from this node wait until this
-     * one does. {@link #replicate} is more convenient.
+     * object serves. {@link #replicate} is more convenient.
      *
      * <p>Closing the registration of a stateful {@code active} object blocks. It waits up to 30 seconds for the running
-     * call, and then saves a last checkpoint, so that the next object executes no call again.
+     * call, and then saves a last checkpoint, so that the next object does not have to execute any call again.
      *
      * @throws IllegalArgumentException if the interface has a type that can't be encoded, the algorithm is not
      *     installed at this node, or the {@linkplain ServiceBuilder#release release} has no name and the object's code
@@ -89,9 +89,9 @@ public interface Services {
     CompletableFuture<ServiceInfo> ready(String name);
 
     /**
-     * Makes a replica save the service's state, and completes when that checkpoint is in the log. No object then
-     * executes an earlier call again, even after a crash of all replicas. Consort takes checkpoints by itself too. Does
-     * nothing for a stateless service.
+     * Makes a replica save the service's state, and completes when that checkpoint is in the log. Calls before the
+     * checkpoint are then never replayed, even after a crash of all replicas. Consort also takes checkpoints
+     * automatically. Does nothing for a stateless service.
      *
      * @return fails with {@link NotExecutedException} if no replica serves, or none can save its state
      */
@@ -101,9 +101,9 @@ public interface Services {
      * Overrides the check that stops this node's object from replaying the calls since the last checkpoint. <b>Effects
      * of acknowledged calls may be lost.</b> The safe alternative is to start the release that executed those calls.
      *
-     * <p>There are two checks, and each needs its own request. First, the object must have the
-     * {@linkplain ServiceBuilder#release release} that executed the calls. Second, the replay must give the results
-     * that the callers got.
+     * <p>There are two checks, and each must be overridden by a separate call of this method. First, the object must
+     * have the {@linkplain ServiceBuilder#release release} that executed the calls. Second, the replay must give the
+     * results that the callers got.
      *
      * @return like {@link #ready}. Fails with {@link NotExecutedException} unless one of these checks has stopped this
      *     node's object
@@ -128,11 +128,12 @@ public interface Services {
      *
      * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block,
      * and complete on the group's callback thread. All other methods block. Calls wait until this node has joined the
-     * group for the first time. A blocking call is also repeated until its timeout while it is not executed for a
-     * {@linkplain org.consort.Outcome.Reason#isRetryable reason that passes}.
+     * group for the first time. A blocking call that was not executed for a
+     * {@linkplain org.consort.Outcome.Reason#isRetryable transient reason} is also retried until its timeout.
      *
-     * <p>A method of an {@code active} service must not call a service, since each replica would do so: the call is
-     * refused. A call that leads back to the calling service is refused, or times out after {@link #DEFAULT_TIMEOUT}.
+     * <p>A method of an {@code active} service must not call a service, because every replica would make that call;
+     * such a call is refused. A call that leads back to the calling service is refused, or times out after
+     * {@link #DEFAULT_TIMEOUT}.
      *
      * @param timeout timeout of a blocking call, after which it throws {@link OutcomeUnknownException}
      * @throws IllegalArgumentException if the type is not an interface or can't be encoded, or the timeout is less than
@@ -142,8 +143,8 @@ public interface Services {
      *     this method
      */
     default <T> T proxy(Class<T> type, String name, Duration timeout) {
-        // Only in a default method is 'this' the object that users hold. A proxy that the model created would still
-        // call the old version after a bundle update.
+        // The proxy is created in a default method, because only there is 'this' the object that users hold. A proxy
+        // that the model created would keep calling the old version of the model after a bundle update.
         if (!(this instanceof ServiceInvoker invoker)) {
             throw new UnsupportedOperationException(getClass().getName() + " does not implement ServiceInvoker");
         }
@@ -153,13 +154,13 @@ public interface Services {
     }
 
     /**
-     * Passes the known services to the listener, first when this member can call them, and then whenever they or their
-     * replicas change. Changes in quick succession are reported once. The listener is called on the group's callback
-     * thread.
+     * Passes a map of the group's services to the listener. The first call is made when this member can call the
+     * services, and further calls whenever the services or their replicas change. Changes in quick succession are
+     * reported once. The listener is called on the group's callback thread.
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 
-    /** The services that this member knows, by name. Empty before the node has joined. */
+    /** Returns the services that exist at this member, by name. The map is empty before the node has joined. */
     Map<String, ServiceInfo> list();
 
     /** The default encoding of arguments and results. */

@@ -12,15 +12,16 @@ import java.util.concurrent.TimeoutException;
 import org.consort.Provisional;
 
 /**
- * The one way in which Consort waits for a future. It runs no other code on the waiting thread.
+ * Waits for futures without running any other code on the waiting thread. Consort uses this class for all of its waits
+ * on futures.
  *
- * <p>{@link CompletableFuture#get} and {@link CompletableFuture#join} do: on a worker of the common pool, they run the
- * worker's queued tasks. Such a task would own the locks of the caller, or wait for a call that is further down its own
- * stack.
+ * <p>{@link CompletableFuture#get} and {@link CompletableFuture#join} may run other code: on a worker thread of the
+ * common pool, they run the worker's queued tasks while they wait. Such a task would run with the caller's locks held,
+ * or could deadlock by waiting for a call that is further down its own stack.
  *
- * <p>A {@link ForkJoinPool} may start another worker during the wait. If it has reached its limit, the thread waits all
- * the same. All methods throw {@link IllegalStateException} if the future is a {@link CallbackFuture} for which this
- * thread must not wait.
+ * <p>A {@link ForkJoinPool} may start another worker during the wait. If the pool has reached its limit, the thread
+ * still waits. All methods throw {@link IllegalStateException} if the future is a {@link CallbackFuture} for which the
+ * current thread must not wait.
  */
 @Provisional
 public final class Blocking {
@@ -42,7 +43,10 @@ public final class Blocking {
         return future.join();
     }
 
-    /** Like {@link #await}, but an interrupt only leaves the thread's flag set. */
+    /**
+     * Like {@link #await}, but keeps waiting after an interrupt. The thread's interrupt flag is set again before the
+     * method returns.
+     */
     public static boolean awaitUninterruptibly(CompletableFuture<?> future, long timeoutNanos) {
         if (future.isDone()) {
             return true;
@@ -65,9 +69,9 @@ public final class Blocking {
     }
 
     /**
-     * Waits until a future is done, in any way. Returns false after the timeout.
+     * Waits until a future has completed, normally or exceptionally. Returns false if the timeout expires first.
      *
-     * @param timeoutNanos {@link Long#MAX_VALUE} for none
+     * @param timeoutNanos {@link Long#MAX_VALUE} for no timeout
      */
     public static boolean await(CompletableFuture<?> future, long timeoutNanos) throws InterruptedException {
         if (future.isDone()) {
@@ -77,7 +81,8 @@ public final class Blocking {
             guarded.checkMayWait();
         }
         Waiter waiter = new Waiter(new CountDownLatch(1), System.nanoTime(), Math.max(0, timeoutNanos));
-        // A future keeps its dependents until it completes. anyOf removes this one earlier, so polling leaks nothing.
+        // A future normally keeps its dependents until it completes. anyOf removes its dependent as soon as gaveUp
+        // completes, so repeated timed waits do not leak memory.
         CompletableFuture<Void> gaveUp = new CompletableFuture<>();
         CompletableFuture.anyOf(future, gaveUp)
                 .whenComplete((result, failure) -> waiter.done().countDown());
@@ -100,7 +105,7 @@ public final class Blocking {
             try {
                 ForkJoinPool.managedBlock(this);
             } catch (RejectedExecutionException | InterruptedException poolIsFullOrStopping) {
-                // The thread waits without the pool.
+                // The pool can't compensate for the blocked thread, so the thread blocks directly below.
             }
             block();
         }
@@ -117,7 +122,8 @@ public final class Blocking {
 
         @Override
         public boolean isReleasable() {
-            // A pool that is stopping would try forever to start another worker.
+            // Also return true if the pool is terminating. Otherwise managedBlock would try forever to start another
+            // worker.
             return done.getCount() == 0
                     || Thread.currentThread() instanceof ForkJoinWorkerThread worker
                             && worker.getPool().isTerminating();

@@ -13,12 +13,12 @@ import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads untrusted bytes: frames, handshakes, log entries and snapshots. Each length, count and range is checked before
- * memory is allocated. For invalid bytes it throws {@link MalformedException} and nothing else. Numbers are
+ * Decodes untrusted bytes: frames, handshakes, log entries and snapshots. Each length, count and range is checked
+ * before memory is allocated. For invalid bytes it throws {@link MalformedException} and nothing else. Numbers are
  * little-endian. It is the counterpart of {@link ByteWriter} and {@link Frame}, and is not thread-safe.
  *
- * <p>Read the input to {@link #atEnd} before you act on it, so that invalid input changes nothing. To read it twice,
- * first to check it and then to process it, use a {@link #copy} for the first pass.
+ * <p>Read the whole input and call {@link #atEnd} before you act on it, so that invalid input changes nothing. To read
+ * it twice, first to check it and then to process it, use a {@link #copy} for the first pass.
  */
 public final class ByteReader {
 
@@ -33,7 +33,7 @@ public final class ByteReader {
     private final int end;
     private int position;
 
-    /** Reads a range of a slab, which must be held meanwhile. */
+    /** Creates a reader for a range of a slab. The caller must hold the slab while the reader is in use. */
     public ByteReader(Slab slab, int offset, int length) {
         this(slab, slab.bytes(), offset, length);
     }
@@ -45,12 +45,15 @@ public final class ByteReader {
         this.end = offset + length;
     }
 
-    /** Reads an array. */
+    /** Returns a reader for an array. */
     public static ByteReader of(byte[] array) {
         return new ByteReader(Slab.of(ByteBuffer.wrap(array)), 0, array.length);
     }
 
-    /** Reads the remaining bytes of a buffer, whatever its byte order. The buffer is neither copied nor changed. */
+    /**
+     * Returns a reader for the remaining bytes of a buffer, whatever its byte order. The buffer is neither copied nor
+     * changed.
+     */
     public static ByteReader of(ByteBuffer buffer) {
         ByteBuffer littleEndian = buffer.order().equals(ByteOrder.LITTLE_ENDIAN)
                 ? buffer
@@ -59,7 +62,7 @@ public final class ByteReader {
     }
 
     /**
-     * The slab with the bytes; borrowed.
+     * Returns the slab that contains the bytes. The slab is borrowed: retain it if you need it later.
      *
      * @throws IllegalStateException if this reader was created from a {@link ByteBuffer}
      */
@@ -70,7 +73,10 @@ public final class ByteReader {
         return slab;
     }
 
-    /** The buffer in which {@link #position} and {@link #skip} count. It is shared: use absolute positions only. */
+    /**
+     * Returns the underlying buffer, to which the results of {@link #position} and {@link #skip} refer. The buffer is
+     * shared, so use only absolute positions.
+     */
     public ByteBuffer buffer() {
         return bytes;
     }
@@ -80,7 +86,10 @@ public final class ByteReader {
         return position;
     }
 
-    /** A reader with the same position. If it does not leave the method that creates it, it needs no allocation. */
+    /**
+     * Returns an independent reader at the same position. If the copy does not escape the calling method, it needs no
+     * heap allocation.
+     */
     public ByteReader copy() {
         return new ByteReader(slab, bytes, position, end - position);
     }
@@ -90,35 +99,35 @@ public final class ByteReader {
         return end - position;
     }
 
-    /** Whether there are bytes that were not read yet. */
+    /** Returns true if there are bytes that have not been read yet. */
     public boolean hasRemaining() {
         return position < end;
     }
 
-    /** A byte, 0 to 255. */
+    /** Reads an unsigned byte, from 0 to 255. */
     public int getByte() {
         need(Byte.BYTES);
         return bytes.get(position++) & 0xff;
     }
 
-    /** A byte that is 0 or 1. */
+    /** Reads a boolean that is encoded as one byte, which must be 0 or 1. */
     public boolean getFlag() {
         int value = getByte();
         check(value <= 1, "a flag out of range");
         return value == 1;
     }
 
-    /** One of the constants of an enum, whose ordinal is in 1 byte. */
+    /** Reads an enum constant that is encoded as its ordinal in one byte. */
     public <E extends Enum<E>> E getEnum(E[] constants) {
         return constants[(int) within(getByte(), 0, constants.length - 1)];
     }
 
-    /** 2 bytes, 0 to 65,535. */
+    /** Reads an unsigned 2-byte integer, from 0 to 65,535. */
     public int getShort() {
         return bytes.getShort(skip(Short.BYTES)) & 0xffff;
     }
 
-    /** 4 bytes. */
+    /** Reads a 4-byte integer. */
     public int getInt() {
         need(Integer.BYTES);
         int value = bytes.getInt(position);
@@ -126,12 +135,12 @@ public final class ByteReader {
         return value;
     }
 
-    /** 4 bytes, within inclusive bounds. */
+    /** Reads a 4-byte integer, which must be within the inclusive bounds. */
     public int getInt(int min, int max) {
         return (int) within(getInt(), min, max);
     }
 
-    /** 8 bytes. */
+    /** Reads an 8-byte integer. */
     public long getLong() {
         need(Long.BYTES);
         long value = bytes.getLong(position);
@@ -139,26 +148,26 @@ public final class ByteReader {
         return value;
     }
 
-    /** 8 bytes, within inclusive bounds. */
+    /** Reads an 8-byte integer, which must be within the inclusive bounds. */
     public long getLong(long min, long max) {
         return within(getLong(), min, max);
     }
 
-    /** A finite number of 8 bytes. Negative zero is read as zero. */
+    /** Reads an 8-byte floating-point number, which must be finite. Negative zero is read as zero. */
     public double getFiniteDouble() {
         double value = Double.longBitsToDouble(getLong());
         check(Double.isFinite(value), "a number that is not finite");
         return value + 0.0;
     }
 
-    /** A counter of 8 bytes: not negative, and below {@link #COUNTER_LIMIT}. */
+    /** Reads an 8-byte counter, which must not be negative, and must be below {@link #COUNTER_LIMIT}. */
     public long getCounter() {
         long value = getLong();
         check(value >= 0 && value < COUNTER_LIMIT, "a counter out of range");
         return value;
     }
 
-    /** An integer of 4 bytes that is not negative. */
+    /** Reads a 4-byte integer, which must not be negative. */
     public int getOrdinal() {
         int value = getInt();
         check(value >= 0, "a negative ordinal");
@@ -166,8 +175,8 @@ public final class ByteReader {
     }
 
     /**
-     * A count of 4 bytes. Checks that it is within the limit, and that the remaining bytes suffice for this many
-     * elements of this minimum size.
+     * Reads a 4-byte element count. Checks that the count is within the limit, and that enough bytes remain for that
+     * many elements of {@code minBytesEach} bytes each.
      */
     public int count(int limit, int minBytesEach) {
         int count = getInt();
@@ -175,7 +184,7 @@ public final class ByteReader {
         return count;
     }
 
-    /** Skips bytes and returns the position of the first. */
+    /** Skips {@code length} bytes, and returns the position of the first skipped byte. */
     public int skip(int length) {
         check(length >= 0, "a negative length");
         need(length);
@@ -204,20 +213,20 @@ public final class ByteReader {
     public String getRawText(int length) {
         byte[] utf8 = getRaw(length);
         String text = new String(utf8, StandardCharsets.UTF_8);
-        // Decoding replaces invalid bytes with U+FFFD. A text may also contain that character, and then it encodes to
-        // the same bytes.
+        // Decoding replaces invalid bytes with U+FFFD. A valid text may also contain that character, but a valid text
+        // encodes back to the original bytes.
         check(
                 text.indexOf(0xfffd) < 0 || Arrays.equals(text.getBytes(StandardCharsets.UTF_8), utf8),
                 "text that is not UTF-8");
         return text;
     }
 
-    /** A copy of all remaining bytes, which must be within the limit. */
+    /** Returns a copy of all remaining bytes, whose number must be within the limit. */
     public byte[] getRest(int limit) {
         return getRaw((int) within(remaining(), 0, limit));
     }
 
-    /** A view of all remaining bytes. It is valid as long as the input. */
+    /** Returns a view of all remaining bytes. The view is valid as long as the input is. */
     public ByteBuffer getRestView() {
         return getRawView(remaining());
     }
@@ -227,12 +236,12 @@ public final class ByteReader {
         return getRaw(count(limit, 1));
     }
 
-    /** Like {@link #getBytes}, but a view that is valid as long as the input. */
+    /** Like {@link #getBytes}, but returns a view instead of a copy. The view is valid as long as the input is. */
     public ByteBuffer getBytesView(int limit) {
         return getRawView(count(limit, 1));
     }
 
-    /** A text of at most {@link #TEXT_LIMIT} bytes; see {@link #getText(int)}. */
+    /** Reads a string of at most {@link #TEXT_LIMIT} bytes; see {@link #getText(int)}. */
     public String getText() {
         return getText(TEXT_LIMIT);
     }
@@ -255,7 +264,7 @@ public final class ByteReader {
         return elements;
     }
 
-    /** Names and values, in the order in which they were written. */
+    /** Reads a map of string names and values. The map keeps the order in which the pairs were written. */
     public Map<String, String> getTexts() {
         int count = count(Integer.MAX_VALUE, 2 * Integer.BYTES);
         Map<String, String> texts = new LinkedHashMap<>();
@@ -265,7 +274,7 @@ public final class ByteReader {
         return texts;
     }
 
-    /** A member's identity: name and incarnation. */
+    /** Reads a member's identity: its name and its incarnation. */
     public MemberId getId() {
         String name = getText();
         long incarnation = getLong();

@@ -31,7 +31,7 @@ public final class ByteWriter {
         this(DEFAULT_BYTES);
     }
 
-    /** Creates a writer that does not need to grow for this many bytes. */
+    /** Creates a writer with an initial capacity of {@code expectedBytes}. */
     public ByteWriter(int expectedBytes) {
         bytes = ByteBuffer.allocate(expectedBytes).order(ByteOrder.LITTLE_ENDIAN);
     }
@@ -65,18 +65,20 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Appends a number in 8 bytes. */
+    /** Appends a floating-point number in 8 bytes. */
     public ByteWriter putDouble(double value) {
         return putLong(Double.doubleToLongBits(value));
     }
 
-    /** Appends bytes without their length. */
+    /** Appends the bytes without a length prefix. */
     public ByteWriter putRaw(byte[] value) {
         room(value.length).put(value);
         return this;
     }
 
-    /** Appends the remaining bytes without their length. The position of the source does not change. */
+    /**
+     * Appends the remaining bytes of the source without a length prefix. The position of the source does not change.
+     */
     public ByteWriter putRaw(ByteBuffer source) {
         int length = source.remaining();
         ByteBuffer target = room(length);
@@ -85,25 +87,31 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Appends a length in 4 bytes, and the bytes. */
+    /** Appends the bytes with a 4-byte length prefix. */
     public ByteWriter putBytes(byte[] value) {
         return putInt(value.length).putRaw(value);
     }
 
-    /** Appends a length in 4 bytes, and the remaining bytes. The position of the source does not change. */
+    /**
+     * Appends the remaining bytes of the source with a 4-byte length prefix. The position of the source does not
+     * change.
+     */
     public ByteWriter putBytes(ByteBuffer source) {
         return putInt(source.remaining()).putRaw(source);
     }
 
     /**
-     * Appends a length in 4 bytes, and a text in UTF-8. An unpaired surrogate becomes {@code ?}; see {@link Utf8} for
-     * texts of users.
+     * Appends a string in UTF-8 with a 4-byte length prefix. An unpaired surrogate becomes {@code ?}; see {@link Utf8}
+     * for user-supplied strings.
      */
     public ByteWriter putText(String value) {
         return putBytes(value.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Appends names and values. They are sorted, so that equal maps are equal bytes. */
+    /**
+     * Appends a map of string names and values. The pairs are sorted by name, so that equal maps are encoded as equal
+     * bytes.
+     */
     public ByteWriter putTexts(Map<String, String> texts) {
         putInt(texts.size());
         new TreeMap<>(texts).forEach((name, value) -> putText(name).putText(value));
@@ -151,9 +159,9 @@ public final class ByteWriter {
     }
 
     /**
-     * The writer's own buffer, with room for at least this many more bytes. It is for types that can only copy
-     * themselves into a {@link ByteBuffer}. What is put at its position is appended. The buffer is valid until the next
-     * call of this writer.
+     * Returns the writer's own buffer, after ensuring that it has room for at least {@code moreBytes} more bytes. Use
+     * it for types that can only copy themselves into a {@link ByteBuffer}. Bytes that are put at the buffer's position
+     * are appended to the output. The buffer is valid until the next call of a method of this writer.
      */
     public ByteBuffer room(int moreBytes) {
         if (bytes.remaining() < moreBytes) {

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * A future that completes on a group's callback thread. A callback that waited for it would wait forever, and block all
- * other callbacks of the group. So {@link #join} and {@link #get} throw on that thread, as do those of the futures that
- * depend on this one. They also throw on every {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share
+ * other callbacks of the group. So {@link #join} and {@link #get} throw on that thread, and so do the same methods of
+ * all dependent futures. They also throw on every {@linkplain ThreadRole#EVENT_LOOP event loop}, because groups share
  * these threads. Other threads wait as {@link Blocking} does.
  */
 public class CallbackFuture<T> extends CompletableFuture<T> {
@@ -30,14 +30,14 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
         this(CallbackFuture::refuseCallbacks);
     }
 
-    /** Creates an incomplete future for which the same threads may wait as for the other. */
+    /** Creates an incomplete future that restricts waiting threads in the same way as {@code other}. */
     CallbackFuture(CompletableFuture<?> other) {
         this(other instanceof CallbackFuture<?> guarded ? guarded.beforeWaiting : CallbackFuture::refuseCallbacks);
     }
 
     /**
-     * Like {@link #failedFuture}, but no callback may wait for a future that depends on the result, such as that of a
-     * retry.
+     * Like {@link #failedFuture}, but futures that are derived from the returned future, for example by a retry, throw
+     * an exception if a callback waits for them.
      */
     public static <T> CompletableFuture<T> failed(Throwable failure) {
         CompletableFuture<T> failed = new CallbackFuture<>();
@@ -46,8 +46,8 @@ public class CallbackFuture<T> extends CompletableFuture<T> {
     }
 
     /**
-     * Returns a {@linkplain #copy copy}, because the JDK's minimal stage converts to a future that lets every thread
-     * wait.
+     * Returns a {@linkplain #copy copy} instead of the JDK's minimal stage, because that stage could be converted to a
+     * future that does not check which thread waits for it.
      */
     @Override
     public CompletionStage<T> minimalCompletionStage() {

@@ -129,9 +129,9 @@ public final class Frame {
     }
 
     /**
-     * The bytes of the fields: those of {@code [fieldEnd(r - 1), fieldEnd(r))} come before range {@code r}, and those
-     * from the last {@code fieldEnd} to {@link #fieldPosition} after all ranges. The buffer is shared: use absolute
-     * positions only.
+     * Returns the buffer that holds the copied fields. In the frame, the bytes {@code [fieldEnd(r - 1), fieldEnd(r))}
+     * of this buffer come immediately before range {@code r}, and the bytes from the last {@code fieldEnd} to
+     * {@link #fieldPosition} come after all ranges. The buffer is shared, so use only absolute positions.
      */
     public ByteBuffer fields() {
         return fields.bytes();

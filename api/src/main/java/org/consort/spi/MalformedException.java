@@ -10,7 +10,9 @@ public final class MalformedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception that says what is wrong with the bytes, for example {@code a key of 0 bytes}. */
+    /**
+     * Creates an exception whose message describes what is wrong with the bytes, for example {@code a key of 0 bytes}.
+     */
     public MalformedException(String why) {
         super(why, null, false, false);
     }

@@ -13,19 +13,19 @@ public enum MemoryShare {
     STATE(24),
     /** The database's history of writes. */
     HISTORY(3),
-    /** Overwritten rows that open snapshots still need. They may also use what is free of {@link #STATE}. */
+    /** Overwritten rows that open snapshots still need. These rows may also use the unused part of {@link #STATE}. */
     SNAPSHOTS(1),
     /** The entries that a protocol keeps for slow members, or that a restart reads from disk. */
     LOG(8),
     /** The entries that are kept for members that rejoin. */
     RECENT_LOG(4),
-    /** Large messages that have not arrived completely. */
+    /** Large messages that have been received only in part. */
     INCOMING(4),
     /** Submissions that are not delivered yet. */
     OUTGOING(2),
     /** Messages that wait for listeners. */
     CALLBACKS(2),
-    /** The part of a snapshot that is on its way to a joiner. */
+    /** The part of a snapshot that is in transit to a joiner. */
     TRANSFER_WINDOW(1),
     /** The entries that a joiner gets after its snapshot. */
     TRANSFER_TAIL(1);
@@ -39,7 +39,10 @@ public enum MemoryShare {
         this.sixtyFourths = sixtyFourths;
     }
 
-    /** This share of a heap, or of a group's part of it, in bytes. */
+    /**
+     * Returns the size of this share, in bytes, for a given budget. The budget is a whole heap, or one group's part of
+     * it.
+     */
     public long of(long budgetBytes) {
         return budgetBytes / 64 * sixtyFourths;
     }

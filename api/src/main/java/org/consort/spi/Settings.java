@@ -11,11 +11,14 @@ import org.consort.internal.NameSuggestions;
 
 /**
  * The named settings of a module. Values are strings, and are checked for type and range when they are read. The error
- * for an unknown name suggests the most similar known one. Immutable.
+ * for an unknown name suggests the most similar known name. Immutable.
  */
 public final class Settings {
 
-    /** As read in UTF-8, or in ISO 8859-1, as properties files are. */
+    /**
+     * A UTF-8 byte order mark as it appears when a file is decoded as UTF-8, or as ISO 8859-1, which is the encoding of
+     * properties files.
+     */
     private static final List<String> BYTE_ORDER_MARKS = List.of("\ufeff", "\u00ef\u00bb\u00bf");
 
     private static final List<String> CONTAINER_PREFIXES = List.of(
@@ -36,14 +39,17 @@ public final class Settings {
     /**
      * Creates the settings of one module.
      *
-     * @param owner the module, for messages: {@code group orders}, {@code transport tcp}
+     * @param owner the name of the module for error messages, for example {@code group orders}, {@code transport tcp}
      */
     public Settings(String owner, Map<String, String> values) {
         this.owner = owner;
         this.values = Map.copyOf(values);
     }
 
-    /** Whether an OSGi container or one of its tools adds this key to configurations, so that it is not a setting. */
+    /**
+     * Returns true if this key is not a setting, but is added to configurations by an OSGi container or one of its
+     * tools.
+     */
     public static boolean isContainerKey(String key) {
         return CONTAINER_PREFIXES.stream().anyMatch(key::startsWith)
                 || key.endsWith(".target")
@@ -54,7 +60,8 @@ public final class Settings {
      * Checks that all names are known.
      *
      * @return this
-     * @throws IllegalArgumentException names each unknown setting and the most similar known one
+     * @throws IllegalArgumentException if a name is unknown; the message lists each unknown setting and the most
+     *     similar known name
      */
     public Settings allow(List<String> known) {
         List<String> wrong = new ArrayList<>();

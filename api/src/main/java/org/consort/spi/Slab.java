@@ -9,8 +9,8 @@ import java.util.function.Consumer;
  * releases it.
  *
  * <p>A slab that is passed to a callback is borrowed for the call. To keep some of its bytes, {@link #retain} it,
- * remember offset and length, and {@link #release} it once. The creator of a slab holds it once. The count is not
- * synchronized: a slab must only be used by one thread at a time, the group's thread.
+ * remember offset and length, and {@link #release} it once. A new slab has one reference, which belongs to its creator.
+ * The count is not synchronized: a slab must only be used by one thread at a time, the group's thread.
  *
  * <p>Multi-byte numbers in Consort's frames are little-endian, and so is {@link #bytes}.
  */
@@ -65,7 +65,7 @@ public final class Slab {
         return bytes().slice(offset, length).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Adds a holder. */
+    /** Increments the reference count. */
     public Slab retain() {
         bytes();
         holders++;
@@ -73,9 +73,9 @@ public final class Slab {
     }
 
     /**
-     * Removes a holder.
+     * Decrements the reference count, and frees the memory when the count reaches zero.
      *
-     * @throws IllegalStateException if there is none
+     * @throws IllegalStateException if the slab has already been freed
      */
     public void release() {
         bytes();
@@ -84,7 +84,7 @@ public final class Slab {
         }
     }
 
-    /** Number of holders, for tests. */
+    /** Returns the reference count, for tests. */
     public int holders() {
         return holders;
     }

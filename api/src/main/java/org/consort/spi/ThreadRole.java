@@ -8,9 +8,12 @@ import org.jspecify.annotations.Nullable;
  */
 @Provisional
 public enum ThreadRole {
-    /** Runs a callback of a group. */
+    /** The role of a thread that is running a callback of a group. */
     CALLBACK,
-    /** Runs the event loop of a transport, which is the thread of one or more groups. */
+    /**
+     * The role of a thread that runs the event loop of a transport. That thread is also the group's thread of one or
+     * more groups.
+     */
     EVENT_LOOP;
 
     private static final ThreadLocal<@Nullable ThreadRole> CURRENT = new ThreadLocal<>();
@@ -27,7 +30,7 @@ public enum ThreadRole {
         }
     }
 
-    /** Whether the current thread has this role. */
+    /** Returns true if the current thread has this role. */
     public boolean isCurrent() {
         return CURRENT.get() == this;
     }

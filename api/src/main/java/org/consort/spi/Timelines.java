@@ -16,25 +16,26 @@ public final class Timelines {
     private Timelines() {}
 
     /**
-     * Returns how often the group had been forced when this timeline began. When two timelines meet, the one with the
-     * greater count wins.
+     * Returns how often the group had been forced when this timeline began. When members of two timelines reconnect,
+     * the timeline with the greater count takes precedence.
      */
     public static int forces(long timeline) {
         return (int) (timeline >>> FORCES_SHIFT);
     }
 
     /**
-     * The time at which a timeline began, in milliseconds since 1970. It has no meaning for a side of a partition under
-     * {@link View.Policy#LAST_SURVIVOR}.
+     * Returns the time at which a timeline began, in milliseconds since 1970. The result is meaningless for a timeline
+     * that was started by one side of a partition under {@link View.Policy#LAST_SURVIVOR}.
      */
     public static long startMillis(long timeline) {
         return (timeline & DRAWN) >>> Short.SIZE;
     }
 
     /**
-     * Whether the group was bootstrapped, restored, forced or continued from an older copy between the previous
-     * timeline and that of the view. It may then have lost entries, and its timeline has a {@linkplain #startMillis
-     * time}. Under {@link View.Policy#LAST_SURVIVOR}, a timeline that was not forced counts as a side of a partition.
+     * Returns true if the group was bootstrapped, restored, forced or continued from an older copy between the previous
+     * timeline and the view's timeline. In that case the group may have lost entries, and the view's timeline has a
+     * valid {@linkplain #startMillis start time}. Under {@link View.Policy#LAST_SURVIVOR}, a new timeline that was not
+     * forced is treated as one side of a partition, and not as a restart.
      *
      * @param previousTimeline 0 if there was none
      */

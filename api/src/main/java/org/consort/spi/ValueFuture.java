@@ -15,9 +15,10 @@ import org.jspecify.annotations.Nullable;
  * The future that a model returns to its users. It is a view of the future of an {@link Outcome}: it completes with the
  * result, or exceptionally with a {@link ConsortException}.
  *
- * <p>A user who cancels or completes the view completes the future behind it. That future alone decides any race, so a
- * model always knows whether the user has received a result, such as a lock. {@link #obtrudeValue} and
- * {@link #obtrudeException} could discard that result, so they throw {@link UnsupportedOperationException}.
+ * <p>A user who cancels or completes the view completes the underlying outcome future. That future alone decides a race
+ * between the user and the model, so a model always knows whether the user has received a result, such as a lock.
+ * {@link #obtrudeValue} and {@link #obtrudeException} could discard that result, so they throw
+ * {@link UnsupportedOperationException}.
  */
 public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.Source<T> {
 
@@ -28,7 +29,7 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
         this.outcome = outcome;
     }
 
-    /** Returns a view of this future. */
+    /** Returns a future for users that reflects the given outcome future. */
     public static <T> CompletableFuture<T> of(CompletableFuture<Outcome<T>> outcome) {
         ValueFuture<T> view = new ValueFuture<>(outcome);
         outcome.handle(view::completeFrom);
@@ -79,8 +80,9 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
     }
 
     /**
-     * The stages of the outcome may run before the one that updates this view, so this catches up. {@link #join} and
-     * {@link #get} call it too.
+     * Returns true if this future is done, after first copying the result if the outcome future has completed. This is
+     * needed because other dependents of the outcome future may run before the stage that updates this future.
+     * {@link #join} and {@link #get} also call this method.
      */
     @Override
     public boolean isDone() {
@@ -105,14 +107,18 @@ public final class ValueFuture<T> extends CallbackFuture<T> implements Outcome.S
         return isDone() ? join() : valueIfAbsent;
     }
 
-    /** Another thread may have been first and not have updated this view yet, but the caller expects it to be done. */
+    /**
+     * Brings this future up to date with the outcome future, and returns {@code wasFirst}. Another thread may have
+     * completed the outcome future without updating this future yet, but the caller expects this future to be done.
+     */
     private boolean shown(boolean wasFirst) {
         return isDone() && wasFirst;
     }
 
     private boolean completeFrom(@Nullable Outcome<T> result, @Nullable Throwable thrown) {
         if (result == null) {
-            // Without an exception, the user has given up by completing the outcome with null.
+            // If there is no exception either, the user has abandoned the request by completing the outcome with null.
+            // Treat that as a cancellation.
             return super.completeExceptionally(thrown != null ? thrown : new CancellationException());
         }
         return result instanceof Outcome.Failure<T> failure

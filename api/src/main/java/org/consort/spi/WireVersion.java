@@ -3,7 +3,7 @@ package org.consort.spi;
 /**
  * The version of the messages that a module exchanges with the same module at other members: frames of a protocol, or
  * entries and snapshots of a model. Versions with the same major number are compatible in both directions, so that
- * bundles can be updated node by node. A model uses what a minor number adds only when the group's
+ * bundles can be updated node by node. A model uses the features that a minor version adds only when the group's
  * {@linkplain org.consort.VersionLevel version level} has reached that number. A protocol has no level, so it may only
  * add things that older versions can safely ignore.
  *
@@ -38,7 +38,7 @@ public record WireVersion(int major, int minor) {
         }
     }
 
-    /** Whether the two versions are compatible. */
+    /** Returns true if the two versions are compatible, which means that they have the same major number. */
     public boolean understands(WireVersion other) {
         return major == other.major;
     }

@@ -1,6 +1,7 @@
 /**
  * Types that all kinds of modules use: reference-counted memory, frames that are composed without copying, and settings
- * with helpful error messages. All of this must be used on the group's thread, unless a type says otherwise.
+ * with helpful error messages. All of this must be used on the group's thread, unless the documentation of a type
+ * states otherwise.
  *
  * <p>Start with {@link org.consort.spi.Slab}.
  */

@@ -53,7 +53,10 @@ class HistoryTest {
         assertInstanceOf(Comparison.Unknown.class, history("abcdef", 5).compare(history("abc", 0)));
     }
 
-    /** A hash that covers everything before it: the letters so far. */
+    /**
+     * Builds a history with one record per letter, without the first {@code forgotten} records. The fake hash of a
+     * record is the string of all letters so far, so it depends on all earlier records, as a real hash does.
+     */
     private static History history(String letters, int forgotten) {
         List<HistoryRecord> records = IntStream.range(forgotten, letters.length())
                 .mapToObj(i -> new HistoryRecord(

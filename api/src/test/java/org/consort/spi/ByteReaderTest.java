@@ -124,7 +124,7 @@ class ByteReaderTest {
             try {
                 assertTrue(MemberCodec.readAll(ByteReader.of(bad), 2).size() <= 2);
             } catch (MalformedException expected) {
-                // The only answer that is allowed.
+                // This is the only exception that corrupt input may cause.
             }
         }
     }

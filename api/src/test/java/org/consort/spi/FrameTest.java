@@ -123,7 +123,10 @@ class FrameTest {
         assertArrayEquals(new byte[] {1}, bytes(frame));
     }
 
-    /** Written into the middle of a larger buffer, as transports do. */
+    /**
+     * Returns the frame's bytes. The frame is written into the middle of a larger buffer, as a transport would write
+     * it.
+     */
     private static byte[] bytes(Frame frame) {
         ByteBuffer target = ByteBuffer.allocate(frame.length() + 7).order(ByteOrder.BIG_ENDIAN);
         target.position(3);

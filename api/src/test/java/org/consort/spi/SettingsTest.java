@@ -31,7 +31,9 @@ class SettingsTest {
                 () -> settings("hartbeat.ms", "1").allow(KNOWN), "group orders", "'hartbeat.ms'", "'heartbeat.ms'");
     }
 
-    /** Some editors write one. It looks like a part of the first name. */
+    /**
+     * Some editors write a byte order mark at the start of a file. It is then read as part of the first setting's name.
+     */
     @Test
     void error_for_a_name_with_a_byte_order_mark_mentions_the_mark() {
         assertRefused(() -> settings("\u00ef\u00bb\u00bfpolicy", "static").allow(KNOWN), "byte order mark");

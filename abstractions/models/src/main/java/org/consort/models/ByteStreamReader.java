@@ -9,8 +9,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * Reads an untrusted stream in pieces, for {@link ByteReader}. It allocates memory as bytes arrive, whatever length was
- * announced. It throws {@link MalformedException} if the bytes are invalid or end too soon.
+ * Reads an untrusted stream in pieces, for {@link ByteReader}. It allocates memory only as bytes arrive, regardless of
+ * the length that the stream declares. It throws {@link MalformedException} if the bytes are invalid or end too soon.
  */
 public final class ByteStreamReader {
 
@@ -23,36 +23,36 @@ public final class ByteStreamReader {
     private int position;
     private int end;
 
-    /** Creates a reader. It buffers, so it may take more from the stream than it returns. */
+    /** Creates a reader. The reader buffers its input, so it may consume more bytes from the stream than it returns. */
     public ByteStreamReader(InputStream in) {
         this.in = in;
     }
 
     /**
-     * A reader of the next small fields, which have this many bytes together, at most 64. It is valid until the next
-     * call.
+     * Reads the next {@code length} bytes, at most 64, and returns a reader for the small fields in them. The returned
+     * reader is valid until the next call.
      */
     public ByteReader fields(int length) throws IOException {
         getRaw(fields.array(), length);
         return ByteReader.of(fields.limit(length));
     }
 
-    /** A count or length of 4 bytes, from 0 to the limit. */
+    /** Reads a 4-byte count or length, which must be between 0 and the limit. */
     public int count(int limit) throws IOException {
         return fields(Integer.BYTES).getInt(0, limit);
     }
 
-    /** Bytes that begin with their length in 4 bytes. The length must be within the limit. */
+    /** Reads a byte array that is preceded by its 4-byte length. The length must not exceed the limit. */
     public byte[] getBytes(int limit) throws IOException {
         return getRaw(count(limit));
     }
 
-    /** A reader of the bytes that {@link #getBytes} returns. */
+    /** Reads a byte array as {@link #getBytes} does, and returns a reader for it. */
     public ByteReader getSection(int limitBytes) throws IOException {
         return ByteReader.of(getBytes(limitBytes));
     }
 
-    /** The next bytes, which have no length before them. */
+    /** Reads the next {@code length} bytes, which have no length prefix. */
     public byte[] getRaw(int length) throws IOException {
         byte[] bytes = new byte[Math.min(length, BUFFER_BYTES)];
         read(bytes, 0, bytes.length);

@@ -22,7 +22,7 @@ public final class ByteStreamWriter {
         this.out = out;
     }
 
-    /** The writer for the next few small fields. */
+    /** Returns the writer for the next few small fields. */
     public ByteWriter fields() throws IOException {
         if (fields.length() >= BUFFER_BYTES) {
             drain();
@@ -30,13 +30,13 @@ public final class ByteStreamWriter {
         return fields;
     }
 
-    /** Writes a length in 4 bytes, and the bytes. */
+    /** Writes a byte array, preceded by its 4-byte length. */
     public void putBytes(byte[] bytes) throws IOException {
         fields().putInt(bytes.length);
         putRaw(bytes, 0, bytes.length);
     }
 
-    /** Writes a length in 4 bytes, and the remaining bytes of a buffer from {@link ByteWriter#buffer}. */
+    /** Writes the remaining bytes of a buffer from {@link ByteWriter#buffer}, preceded by their 4-byte length. */
     public void putSection(ByteBuffer section) throws IOException {
         fields().putInt(section.remaining());
         putRaw(section.array(), section.arrayOffset() + section.position(), section.remaining());

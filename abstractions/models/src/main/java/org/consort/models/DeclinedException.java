@@ -4,8 +4,8 @@ import java.nio.ByteBuffer;
 import org.consort.ErrorCode;
 
 /**
- * A state machine refuses a request before it has changed anything. This is an expected outcome, so the exception has
- * no stack trace.
+ * Thrown by a state machine to refuse a request before it has changed anything. This is an expected outcome, so the
+ * exception has no stack trace.
  */
 public final class DeclinedException extends RuntimeException {
 
@@ -24,12 +24,12 @@ public final class DeclinedException extends RuntimeException {
         return (ErrorCode) reason;
     }
 
-    /** The response that tells the submitter. */
+    /** Encodes the response that reports this refusal to the submitter. */
     ByteBuffer response() {
         return Responses.rejected(reason, detail());
     }
 
-    /** The cause and the remedy. */
+    /** Returns a message for the caller that states the cause and the remedy. */
     public String detail() {
         return String.valueOf(getMessage());
     }

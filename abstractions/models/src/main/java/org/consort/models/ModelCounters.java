@@ -2,7 +2,10 @@ package org.consort.models;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/** The counters that every model has. They count at this node, across all incarnations of its member. Any thread. */
+/**
+ * The counters that every model has. They are local to this node, and keep counting across all of its incarnations.
+ * Thread-safe.
+ */
 public class ModelCounters {
 
     /** Requests that were refused. */

@@ -7,8 +7,9 @@ import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node keeps for a model across the incarnations of its member. It connects the one API object with the state
- * machine that serves now. Each model adds what its users have registered. Thread-safe.
+ * Holds the local state that a node keeps for a model across its incarnations. It connects the model's single API
+ * object with the state machine that currently serves requests. Each model's subclass adds the objects that its users
+ * have registered. Thread-safe.
  *
  * @param <M> the model's state machine
  * @param <C> the model's counters
@@ -19,8 +20,8 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
     private final C counters;
     private volatile @Nullable M visible;
     /**
-     * The last log index that users could see. Unknown at first, since an earlier process may have shown any. Group's
-     * thread.
+     * The last log index that was visible to users. It starts at the maximum, because an earlier process may have
+     * exposed any index. Accessed only on the group's thread.
      */
     private long visibleIndex = Long.MAX_VALUE;
 
@@ -29,7 +30,7 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
         this.counters = counters;
     }
 
-    /** Makes this the state machine that answers users from now on. */
+    /** Makes the given state machine serve users' requests from now on. */
     public final void serve(M machine) {
         M before = serving.getAndSet(machine);
         if (before != null && before != machine) {
@@ -37,33 +38,43 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
         }
     }
 
-    /** The state machine that applies the log, or the last one that did; empty before the first. */
+    /**
+     * Returns the state machine that applies the log, or the last one that did. Returns empty until the first state
+     * machine serves.
+     */
     public final Optional<M> serving() {
         return Optional.ofNullable(serving.get());
     }
 
     /**
-     * The state machine whose state users may see; empty before the node has joined. A node that recovers or rejoins
-     * may replay the log from an older state. Until that is over, the previous state machine stays visible, so nothing
-     * goes back.
+     * Returns the state machine whose state users may see, or empty before the node has joined. A node that recovers or
+     * rejoins may replay the log from an older state. The previous state machine stays visible until the replay has
+     * caught up, so users never see the state move backwards.
      */
     public final Optional<M> visible() {
         return Optional.ofNullable(visible);
     }
 
-    /** Whether this is the {@link #visible} state machine. Others must report no events. */
+    /**
+     * Returns true if the given state machine is the {@link #visible} one. Other state machines must not report events
+     * to users.
+     */
     public final boolean isVisible(M machine) {
         return visible == machine;
     }
 
-    /** A state machine is about to apply an entry. Returns true if that makes it {@link #visible}. Group's thread. */
+    /**
+     * Records that a state machine is about to apply an entry. Returns true if the state machine becomes
+     * {@link #visible} as a result. Must be called on the group's thread.
+     */
     public final boolean reaches(M machine, Entry entry) {
         return entry.index() > visibleIndex && show(machine, entry.index());
     }
 
     /**
-     * The same for a view. One that contains the machine's member has the group's state, even if the group has lost
-     * entries.
+     * Records that a state machine is about to apply a view, and returns true if the state machine becomes visible as a
+     * result. A view that contains the state machine's own member always makes it visible, because it then has the
+     * group's state, even if the group has lost entries.
      */
     public final boolean reaches(M machine, View view) {
         // A machine's first view may be much older than its state.
@@ -85,6 +96,6 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
         return counters;
     }
 
-    /** Called when the state machine of a later incarnation has taken the place of this one. */
+    /** Called when the given state machine has been replaced by the state machine of a later incarnation. */
     protected void replaced(M machine) {}
 }

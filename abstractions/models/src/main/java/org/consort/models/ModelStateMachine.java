@@ -38,16 +38,16 @@ public abstract class ModelStateMachine<S> implements StateMachine {
     protected ModelStateMachine(StateMachineContext context, ModelCounters counters) {
         this.context = context;
         this.counters = counters;
-        // group.self() changes when the next incarnation begins.
+        // Capture the ID now, because group.self() changes when the next incarnation begins.
         this.self = context.group().self();
     }
 
-    /** The context of this incarnation. Any thread. */
+    /** Returns the context of this incarnation. May be called on any thread. */
     public final StateMachineContext context() {
         return context;
     }
 
-    /** The member that this state machine belongs to. Any thread. */
+    /** Returns the member that this state machine belongs to. May be called on any thread. */
     public final MemberId self() {
         return self;
     }
@@ -102,7 +102,7 @@ public abstract class ModelStateMachine<S> implements StateMachine {
     /** Captures the present state; see {@link StateMachine#snapshot}. */
     protected abstract Snapshot capture();
 
-    /** Reads a snapshot, on another thread than the group's. It must not change the present state. */
+    /** Reads a snapshot. Runs on a thread other than the group's, and must not change the current state. */
     protected abstract S read(InputStream in) throws IOException;
 
     /**
@@ -112,7 +112,7 @@ public abstract class ModelStateMachine<S> implements StateMachine {
      */
     protected abstract void begin(Optional<S> restored);
 
-    /** Calls {@link #begin} if that is due. */
+    /** Calls {@link #begin} if it has not been called yet, or if a restored state is waiting to be installed. */
     protected final void enter() {
         if (!serves || restored.get() != null) {
             serves = true;
@@ -120,14 +120,15 @@ public abstract class ModelStateMachine<S> implements StateMachine {
         }
     }
 
-    /** Whether {@link #begin} was called. Group's thread. */
+    /** Returns true if {@link #begin} has been called. Must be called on the group's thread. */
     protected final boolean serves() {
         return serves;
     }
 
     /** A reader of an entry's payload. The views that it returns are read-only. */
     protected static ByteReader reader(Entry entry) {
-        // Each call of payload() returns a new buffer. Setting its order saves the reader a second one.
+        // payload() returns a new buffer on each call, so setting its byte order here is safe and saves the reader from
+        // creating a duplicate.
         return ByteReader.of(entry.payload().order(ByteOrder.LITTLE_ENDIAN));
     }
 

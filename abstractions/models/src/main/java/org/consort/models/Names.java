@@ -34,7 +34,7 @@ public final class Names {
     /**
      * Returns a name that a user has passed, if it is valid.
      *
-     * @param what its description in the error message, for example {@code table name}
+     * @param what how the error message refers to the name, for example {@code table name}
      * @throws IllegalArgumentException if it is invalid
      */
     public static String check(String what, String name) {
@@ -57,7 +57,7 @@ public final class Names {
         return name;
     }
 
-    /** Reads the bytes of a name, to look it up. Only its length is checked. */
+    /** Reads the raw bytes of a name, for use in a lookup. Only the name's length is checked. */
     public static byte[] readBytes(ByteReader in) {
         return in.getRaw(length(in));
     }

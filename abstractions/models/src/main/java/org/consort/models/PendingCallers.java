@@ -8,9 +8,9 @@ import org.consort.Outcome;
 import org.consort.View;
 
 /**
- * Callers at this node whose request is on its way to the log. The entry carries a token, with which the state machine
- * takes over the caller. If the entry is not applied, the API object takes the caller instead. Exactly one of them gets
- * it. Thread-safe.
+ * Callers at this node whose request is on its way to the log. The log entry carries a token, which the state machine
+ * uses to take the caller from this table. If the entry is not applied, the API object takes the caller instead.
+ * Exactly one of the two obtains the caller. Thread-safe.
  *
  * @param <T> what represents a caller, usually its future
  */
@@ -20,7 +20,10 @@ public final class PendingCallers<T> {
     private final AtomicLong tokens = new AtomicLong();
     private volatile Optional<View> view = Optional.empty();
 
-    /** Requests with smaller tokens were submitted before the group last split, so both sides may have them. */
+    /**
+     * The token that was current when the group may last have split. Requests with smaller tokens were submitted before
+     * the split, so both sides of the partition may have received them.
+     */
     private volatile long splitToken;
 
     /** Creates an empty table. */
@@ -38,7 +41,10 @@ public final class PendingCallers<T> {
         return Optional.ofNullable(callers.remove(token));
     }
 
-    /** Notes a view, for {@link #refused}. Group's thread. */
+    /**
+     * Records a new view, so that {@link #refused} can detect a possible split of the group. Must be called on the
+     * group's thread.
+     */
     public void viewChanged(View next) {
         if (view.filter(last -> mayHaveSplit(last, next)).isPresent()) {
             splitToken = nextToken();
@@ -53,8 +59,8 @@ public final class PendingCallers<T> {
     }
 
     /**
-     * The outcome of a request that the state machine has refused. The outcome is unknown if the group may have split
-     * since the request was submitted: the other side may have executed the request, and may win the merge.
+     * Returns the outcome of a request that the state machine has refused. The outcome is unknown if the group may have
+     * split since the request was submitted: the other side may have executed the request, and may win the merge.
      */
     public <R> Outcome.Failure<R> refused(long token, Outcome.NotExecuted<R> refusal) {
         return token > splitToken
@@ -63,7 +69,7 @@ public final class PendingCallers<T> {
                         + " have executed the request; this side has refused it: " + refusal.detail());
     }
 
-    /** A number that differs from all other tokens of this table. */
+    /** Returns a new token, which differs from all other tokens of this table. */
     public long nextToken() {
         return tokens.incrementAndGet();
     }

@@ -22,27 +22,36 @@ public final class Responses {
     private static final int NUMBER = 2;
     private static final ByteBuffer WAITING = ByteBuffer.wrap(new byte[] {3}).asReadOnlyBuffer();
 
-    /** Thousands of locks may block a request; naming the first ones is enough. */
+    /**
+     * The maximum length of the detail in a failure response. For example, thousands of locks may block a request, and
+     * naming the first few is enough.
+     */
     private static final int DETAIL_CHARS = 1000;
 
     private Responses() {}
 
-    /** The model rejected the request with one of its {@linkplain ErrorCode error codes}. A long detail is cut off. */
+    /**
+     * Encodes the response for a request that the model rejected with one of its {@linkplain ErrorCode error codes}. A
+     * long detail is truncated.
+     */
     public static ByteBuffer rejected(Enum<?> errorCode, String detail) {
         return failed(REJECTED, errorCode, detail);
     }
 
-    /** The request was not executed, for a reason that is not specific to the model. A long detail is cut off. */
+    /**
+     * Encodes the response for a request that was not executed, for a reason that is not specific to the model. A long
+     * detail is truncated.
+     */
     public static ByteBuffer notExecuted(Outcome.Reason reason, String detail) {
         return failed(NOT_EXECUTED, reason, detail);
     }
 
-    /** The request succeeded with a number of 8 bytes. */
+    /** Encodes the response for a successful request whose result is an 8-byte number. */
     public static ByteBuffer number(long value) {
         return new ByteWriter(1 + Long.BYTES).putByte(NUMBER).putLong(value).buffer();
     }
 
-    /** The request has to wait for later entries. */
+    /** Returns the response for a request that has to wait for later entries. */
     public static ByteBuffer waiting() {
         return WAITING.duplicate();
     }
@@ -52,7 +61,10 @@ public final class Responses {
         return outcome instanceof Outcome.Done<ByteBuffer> done && done.value().equals(WAITING);
     }
 
-    /** The outcome of a submission, except that a response from {@link #notExecuted} becomes that failure. */
+    /**
+     * Converts a response from {@link #notExecuted} into the corresponding failure. Returns any other outcome
+     * unchanged.
+     */
     public static Outcome<ByteBuffer> outcome(Outcome<ByteBuffer> outcome) {
         if (outcome instanceof Outcome.Done<ByteBuffer> done && kind(done.value()) == NOT_EXECUTED) {
             ByteReader in = ByteReader.of(done.value());
@@ -63,10 +75,10 @@ public final class Responses {
     }
 
     /**
-     * The outcome for the user, in a model that has error codes.
+     * Decodes a response into the outcome for the caller, for a model that has error codes.
      *
      * @param errorCodes the model's error codes, by ordinal
-     * @param value decodes a successful response; the reader is after its first byte
+     * @param value decodes a successful response; the reader is positioned after the response's first byte
      */
     public static <T> Outcome<T> outcome(
             Outcome<ByteBuffer> outcome, ErrorCode[] errorCodes, BiFunction<Receipt, ByteReader, T> value) {

@@ -15,7 +15,7 @@ import org.consort.spi.MalformedException;
  */
 public record SnapshotFormat(String model, int magic) {
 
-    /** The limit for a section that only the size of an array limits. */
+    /** The length limit for a section that may be as large as the largest possible array. */
     public static final int ANY_LENGTH = Integer.MAX_VALUE - 8;
 
     private static final int END = 0x454e4421;

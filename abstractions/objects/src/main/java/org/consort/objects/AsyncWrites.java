@@ -22,11 +22,12 @@ import org.consort.database.Row;
 import org.consort.spi.CallbackFuture;
 
 /**
- * The asynchronous writes of a session. Each table has a queue, and one {@link WriteBatch} of that queue is in progress
- * at a time. So a write that must be sent again, because the group was busy or the table was missing, is not overtaken.
+ * The asynchronous writes of a session. Each table has a queue, and only one {@link WriteBatch} from that queue is in
+ * progress at a time. So a write that must be sent again, because the group was busy or the table was missing, is not
+ * overtaken.
  *
- * <p>A write that has to wait for the {@linkplain Turns turn} of its row moves to a queue of that row, and later writes
- * to the row follow it there. The writes to other rows continue, since the holder of the turn may be waiting for them.
+ * <p>A write that has to wait for the {@linkplain Turns turn} of its row moves to a separate queue for that row, as do
+ * all later writes to the row. The writes to other rows continue, since the holder of the turn may be waiting for them.
  * Thread-safe.
  */
 final class AsyncWrites {
@@ -34,7 +35,7 @@ final class AsyncWrites {
     /** How much memory the unfinished writes may take. */
     static final int LIMIT_BYTES = 16 << 20;
 
-    /** What a waiting write takes in addition to its steps. */
+    /** The memory that a queued write takes in addition to its transaction steps. */
     private static final int WRITE_BYTES = 256;
 
     private final Semaphore room = new Semaphore(LIMIT_BYTES, true);
@@ -42,10 +43,14 @@ final class AsyncWrites {
     /** Guards {@link #queues}. */
     private final Lock lock = new ReentrantLock();
 
-    /** A queue exists for as long as a task sends its writes. */
+    /** The queued writes, by table or row. A queue is in this map exactly while a task is sending its writes. */
     private final Map<QueueId, Deque<Pending<?>>> queues = new HashMap<>();
 
-    /** @param row empty for the queue of the whole table */
+    /**
+     * Identifies the queue of a table or of a single row.
+     *
+     * @param row the key of the row, or empty for the queue of the whole table
+     */
     private record QueueId(String table, Optional<Key> row) {}
 
     private record Pending<T>(
@@ -74,9 +79,10 @@ final class AsyncWrites {
     }
 
     /**
-     * Queues a write that returns one row. Waits if the queues are full, unless this thread must not wait.
+     * Queues a write that returns one row. If the queues are full, blocks until there is room, unless the calling
+     * thread is one that must not block.
      *
-     * @param check runs before the write is sent. It may block, and fails the write if it throws
+     * @param check runs before the write is sent. It may block, and the write fails if it throws
      * @param result converts the returned row. It may run application code
      */
     <T> CompletableFuture<T> submit(
@@ -105,7 +111,7 @@ final class AsyncWrites {
         }
     }
 
-    /** Adds a write to the queue of its row. Returns false if the row has none. */
+    /** Adds a write to the queue of its row. Returns false if that row has no queue. */
     private boolean tryAddToRowQueue(Pending<?> pending) {
         lock.lock();
         try {
@@ -147,7 +153,7 @@ final class AsyncWrites {
         }));
     }
 
-    /** Takes all writes of a queue. If there are none, it removes the queue. */
+    /** Takes all writes from a queue. If the queue is empty, removes it and returns empty. */
     private Optional<Deque<Pending<?>>> take(QueueId id) {
         lock.lock();
         try {
@@ -160,9 +166,10 @@ final class AsyncWrites {
         }
     }
 
-    /** Removes the first writes, as many as fit into a batch, and sends them. */
+    /** Removes as many writes from the head of the queue as fit into one batch, and sends them. */
     private void sendBatch(Deque<Pending<?>> writes, boolean isRowQueue) {
-        // Views with different fences have different tables.
+        // A batch may contain only writes with the same Table object. Views of a map that are fenced by different
+        // grants have different Table objects.
         Table table = writes.getFirst().table();
         WriteBatch batch = new WriteBatch(table);
         Deque<Pending<?>> sent = new ArrayDeque<>();
@@ -198,7 +205,8 @@ final class AsyncWrites {
     }
 
     /**
-     * Why a write is not sent. It waits behind other writes for as long as it takes, but not for an unavailable group.
+     * Returns the reason why a write must not be sent, or empty if it may be sent. A write may wait behind other writes
+     * indefinitely, but it fails if its deadline has passed while the group is unavailable.
      */
     private static Optional<Throwable> refusal(Pending<?> pending) {
         Group group = pending.table().session().group();
@@ -216,7 +224,10 @@ final class AsyncWrites {
         }
     }
 
-    /** The stages of a future are application code, which may wait for a later write. So other threads run them. */
+    /**
+     * Completes the futures of the sent writes on other threads, because their dependent stages are application code
+     * that may wait for a later write.
+     */
     private void complete(Deque<Pending<?>> sent, List<Outcome<Optional<Row>>> outcomes) {
         List<Runnable> completions = new ArrayList<>(outcomes.size());
         int bytes = 0;

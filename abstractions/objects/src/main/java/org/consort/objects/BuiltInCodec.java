@@ -22,7 +22,7 @@ import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 
 /**
- * See {@link Codec#of(Class)}.
+ * The built-in codec of a type; see {@link Codec#of(Class)}.
  *
  * @param type the class of the values
  * @param generic that class with its type arguments
@@ -46,7 +46,7 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
                 TypeArguments.parameterize(List.class, List.of(boxed(requireNonNull(element, "elementType")))), VALUES);
     }
 
-    @SuppressWarnings("unchecked") // Callers pass the type of T.
+    @SuppressWarnings("unchecked") // Callers always pass the Type that represents T.
     private static <T> Codec<T> of(Type type, PlainEncoding encoding) {
         if (requireNonNull(type, "type") == List.class && encoding == VALUES) {
             throw new IllegalArgumentException(
@@ -62,8 +62,8 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
     }
 
     /**
-     * A key is found by its bytes. So its type must not evolve, or the entries of the other version would seem to be
-     * absent.
+     * Returns a codec for map keys, whose type cannot evolve. A key is looked up by its bytes, so entries written with
+     * another version of the type would seem to be absent.
      */
     static <T> Codec<T> forKeys(Codec<T> codec) {
         return codec instanceof BuiltInCodec<T> builtIn ? of(builtIn.generic, KEYS) : codec;
@@ -77,7 +77,7 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
 
     @Override
     public byte[] encode(T value) {
-        // Map.get takes any object.
+        // Check the type at run time, because Map.get accepts any object.
         T checked = type.cast(value);
         if (checked instanceof String text) {
             return Utf8.encode(text);

@@ -21,7 +21,7 @@ public interface Codec<T> {
     /** Encodes a value, which is never null. */
     byte[] encode(T value);
 
-    /** Decodes what {@link #encode} has returned, on any member. Must not return null. */
+    /** Decodes bytes that {@link #encode} has returned on any member. Must not return null. */
     T decode(byte[] bytes);
 
     /**
@@ -57,9 +57,9 @@ public interface Codec<T> {
 
     /**
      * Lets the maps, queues and topics of a group use an encoding for the types that the {@linkplain #of(Class)
-     * built-in codecs} lack, also within records. It applies to objects that are created with a class until the
-     * registration is closed, and never to keys. It replaces an earlier one. The Spring Boot starter registers the
-     * application's Jackson mapper.
+     * built-in codecs} do not support, including such types within records. The fallback applies to objects that are
+     * created with a class instead of a codec while the registration is open. It never applies to keys. A new fallback
+     * replaces the previous one. The Spring Boot starter registers the application's Jackson mapper.
      */
     @Provisional
     static Registration registerFallback(Group group, ValueEncoding encoding) {

@@ -8,16 +8,20 @@ import org.consort.spi.Blocking;
 
 /**
  * How long a call may wait. For an interruptible call, an interrupt ends the wait as a timeout does, and the flag stays
- * set. So only public methods deal with {@link InterruptedException}; see {@link #orInterrupted}.
+ * set. As a result, only public methods have to deal with {@link InterruptedException}; see {@link #orInterrupted}.
  *
- * @param isStandby whether a candidate waits for leadership, so that no call of the application is held up
+ * @param isStandby whether this is a candidate's wait for leadership, which blocks no call of the application and
+ *     therefore causes no outage warning
  */
 record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boolean isStandby) {
 
     /** How long a call without a timeout waits for the group. */
     private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Longer than a group takes to work around a silent member. */
+    /**
+     * The minimum time that a request is given to complete. It is longer than a group needs to bypass an unresponsive
+     * member.
+     */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     static Deadline forRequest() {
@@ -28,13 +32,17 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boole
         return new Deadline(System.nanoTime(), nanos, false, false);
     }
 
-    /** @throws InterruptedException if the thread is interrupted already */
+    /**
+     * Returns an interruptible deadline that ends after the given time.
+     *
+     * @throws InterruptedException if the thread is already interrupted
+     */
     static Deadline interruptible(long nanos) throws InterruptedException {
         throwIfInterrupted();
         return new Deadline(System.nanoTime(), Math.max(0, nanos), true, false);
     }
 
-    /** Has no limit, and is interruptible. */
+    /** Returns an interruptible deadline without a time limit, for a candidate that waits for leadership. */
     static Deadline forStandby() throws InterruptedException {
         throwIfInterrupted();
         return new Deadline(System.nanoTime(), Long.MAX_VALUE, true, true);
@@ -44,7 +52,10 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boole
         return interruptible(TimeUnit.NANOSECONDS.convert(timeout));
     }
 
-    /** Returns the result of an interruptible wait, or throws if an interrupt is why there is none. */
+    /**
+     * Returns the result of an interruptible wait. Throws instead if the result is empty and the thread was
+     * interrupted.
+     */
     static <T> Optional<T> orInterrupted(Optional<T> result) throws InterruptedException {
         if (result.isEmpty()) {
             throwIfInterrupted();
@@ -58,7 +69,10 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boole
         }
     }
 
-    /** A deadline that leaves time for a round trip, so that a short timeout still gets what is free. */
+    /**
+     * Returns a deadline that is long enough for a round trip, so that a call with a short timeout can still acquire a
+     * free lock or permit.
+     */
     Deadline withGrace() {
         return new Deadline(startNanos, Math.max(limitNanos, GRACE_NANOS), isInterruptible, isStandby);
     }
@@ -80,7 +94,9 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boole
         return limitNanos - elapsedNanos();
     }
 
-    /** Waits for a future, but not longer than {@code maxNanos}. Returns whether it is done. */
+    /**
+     * Waits for a future until this deadline, but not longer than {@code maxNanos}. Returns true if the future is done.
+     */
     boolean await(CompletableFuture<?> future, long maxNanos) {
         long nanos = Math.min(maxNanos, remainingNanos());
         try {

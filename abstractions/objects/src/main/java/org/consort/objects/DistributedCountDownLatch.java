@@ -12,9 +12,9 @@ import org.consort.database.Transaction;
 /**
  * Lets threads wait until members of a group have counted down a number of times, like a {@link CountDownLatch}.
  *
- * <p>The group stores how often the latch was counted down, so no member has to initialize it. A member that dies
- * before it counts down is not noticed: wait with a timeout. The {@linkplain org.consort.objects package} describes
- * threads, timeouts and errors.
+ * <p>The group stores how often the latch was counted down, so no member has to initialize it. The latch does not
+ * detect a member that dies before it counts down, so wait with a timeout. The {@linkplain org.consort.objects package}
+ * describes threads, timeouts and errors.
  */
 public final class DistributedCountDownLatch {
 
@@ -31,7 +31,8 @@ public final class DistributedCountDownLatch {
     /**
      * Returns the latch of this name.
      *
-     * @param count how many calls of {@link #countDown} open it. It is not stored, so use the same number everywhere
+     * @param count the number of calls of {@link #countDown} that open the latch. The number is not stored, so all
+     *     members must pass the same number
      */
     public static DistributedCountDownLatch of(Group group, String name, long count) {
         if (count < 0) {
@@ -45,7 +46,7 @@ public final class DistributedCountDownLatch {
         table.commit(Transaction.builder().add(table.name(), key, 1));
     }
 
-    /** How many calls of {@link #countDown} are still missing. Linearizable. */
+    /** Returns how many more calls of {@link #countDown} are needed to open the latch. The read is linearizable. */
     public long getCount() {
         return remaining(table.read(key));
     }
@@ -73,8 +74,8 @@ public final class DistributedCountDownLatch {
     }
 
     /**
-     * Resets the latch to its full count, and frees its memory. Call it only after all waiters have passed, since the
-     * others would wait again.
+     * Resets the latch to its full count, and frees its memory. Call it only after all waiters have passed, because any
+     * remaining waiter would continue to wait.
      */
     public void delete() {
         table.commit(Transaction.builder().delete(table.name(), key));

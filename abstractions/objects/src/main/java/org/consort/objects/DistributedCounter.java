@@ -36,7 +36,7 @@ public final class DistributedCounter {
     /**
      * Increments that are sent together.
      *
-     * @param size negative once the batch is sent, and takes no more
+     * @param size the number of increments; negative once the batch has been sent and accepts no more increments
      */
     private record Batch(CompletableFuture<?> previous, AtomicLong size, CompletableFuture<Outcome<Long>> valueBefore) {
 
@@ -88,13 +88,14 @@ public final class DistributedCounter {
             send(batch);
         }
         Outcome<Long> before = Blocking.join(batch.valueBefore());
-        // Completing it again helps to wake the other callers. One thread would be preempted by each that it wakes.
+        // Completing the future again makes this thread help to wake the other callers. A single thread would be
+        // preempted by each caller that it wakes.
         batch.valueBefore().complete(before);
-        // A part of the batch may still fit below the greatest value.
+        // If the whole batch would overflow the counter, retry this increment alone, because it may still fit.
         return before.isRejected(DatabaseError.CONFLICT) ? addAndGet(1) : before.orThrow() + position;
     }
 
-    /** The first caller of a batch sends it, when the previous batch is done. */
+    /** Sends a batch as soon as the previous batch has completed. Called by the first caller that joined the batch. */
     private void send(Batch batch) {
         Deadline deadline = Deadline.forRequest();
         Blocking.join(batch.previous());
@@ -108,7 +109,7 @@ public final class DistributedCounter {
         }
     }
 
-    /** The result of a transaction whose only step is an addition. */
+    /** Returns the new value from the result of a transaction whose only step is an addition. */
     static long sum(CommitResult result) {
         return result.rows().get(0).orElseThrow().number();
     }
@@ -149,9 +150,9 @@ public final class DistributedCounter {
                         row -> row.orElseThrow().number());
     }
 
-    /** Sets the value if it is the expected one. Returns whether it was. */
+    /** Sets the value if the current value equals {@code expected}. Returns true if the value was set. */
     public boolean compareAndSet(long expected, long value) {
-        // Adding 0 creates a missing row.
+        // Adding 0 first creates the row if it does not exist, so that the comparison sees the value 0.
         return table.tryCommit(
                 Transaction.builder()
                         .add(table.name(), key, 0)

@@ -12,10 +12,10 @@ import org.consort.database.Key;
 import org.consort.database.LockRequest;
 
 /**
- * A lock across all members of a group, whose holder may still believe that it owns the lock after it was paused past
- * its {@link Grant}. The group grants the lock to one owner at a time, and rejects the
- * {@linkplain DistributedMap#fencedBy fenced} writes of an earlier owner. Give the {@link #fencingToken} to other
- * resources, so that they can do the same.
+ * A lock across all members of a group, whose holder may still believe that it owns the lock if its {@link Grant} was
+ * lost while it was paused. The group grants the lock to one owner at a time, and rejects the
+ * {@linkplain DistributedMap#fencedBy fenced} writes of an earlier owner. Pass the {@link #fencingToken} to other
+ * resources, so that they can reject an earlier owner too.
  *
  * <pre>{@code
  * Lock lock = DistributedLock.of(group, "invoice-42");
@@ -29,9 +29,10 @@ import org.consort.database.LockRequest;
  * lock is released when its member crashes, leaves or is excluded, but not when its thread ends. Deadlocks between
  * locks are not detected.
  *
- * <p>A group has at most 16,384 locks that are held or requested. Each holder counts, also of a read lock. So does each
- * waiting thread, but only up to 512 of a member for one lock, and fewer if many wait for other locks or the group has
- * more than eight members. Further threads queue on their member, and ask the group in the order of their calls.
+ * <p>A group has at most 16,384 locks that are held or requested. Each holder counts towards this limit, including each
+ * holder of a read lock. Waiting threads count too, but at most 512 per member and lock, and fewer if many threads wait
+ * for other locks or the group has more than eight members. Further threads queue locally, and send their requests to
+ * the group in the order of their calls.
  *
  * <p>After the grant is lost, {@link #unlock} and attempts to lock again throw {@link LockLostException}, until the
  * thread has unlocked as often as it had locked. The {@linkplain org.consort.objects package} describes threads,
@@ -74,8 +75,8 @@ public final class DistributedLock implements Lock {
     }
 
     /**
-     * Acquires the lock if it is free and no request waits for it in the group. Returns false if the group does not
-     * answer within a second.
+     * Acquires the lock if it is free and no other request is waiting for it in the group. Returns false if the group
+     * does not answer within a second.
      */
     @Override
     public boolean tryLock() {
@@ -97,7 +98,8 @@ public final class DistributedLock implements Lock {
         }
         LockRequest request = request();
         Grant.Target target = new Grant.Target(table, toString(), request, table.database()::unlock);
-        // The other threads of this node wait for a writer, so the writer must not wait behind them for the read lock.
+        // A thread that holds the write lock bypasses the local queue when it takes the read lock. The queued threads
+        // are waiting for that write lock, so queuing behind them would deadlock.
         Optional<Grant> grant =
                 request.heldLock().isPresent() ? Grant.acquire(target, deadline) : acquireInTurn(target, deadline);
         grant.ifPresent(granted -> HELD.get().put(id, new Holding(granted, 1)));
@@ -110,7 +112,8 @@ public final class DistributedLock implements Lock {
         CompletableFuture<Void> admitted = new CompletableFuture<>();
         try {
             session.lockQueues().add(id.key(), admitted);
-            // A short timeout may end in the queue, although the lock is free. That attempt does not wait.
+            // A short timeout may expire in the local queue although the lock is free. In that case, still make one
+            // attempt that does not wait.
             return session.await(admitted, deadline) || !deadline.withGrace().isOver()
                     ? Grant.acquire(target, deadline)
                     : Optional.empty();
@@ -135,12 +138,13 @@ public final class DistributedLock implements Lock {
     }
 
     /**
-     * Releases the lock, once it is called as often as the thread has locked. Waits until others can acquire the lock.
-     * If the group does not answer within three quarters of the suspicion timeout, the release continues in the
-     * background.
+     * Decrements the thread's hold count, and releases the lock when the count reaches zero. Waits until other threads
+     * can acquire the lock. If the group does not answer within three quarters of the suspicion timeout, the release
+     * continues in the background.
      *
-     * @throws LockLostException if this node knows that the grant was lost before this call. The call still counts
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws LockLostException if this node has detected that the grant was lost before this call. The hold count is
+     *     still decremented
+     * @throws IllegalMonitorStateException if this thread has not acquired the lock
      */
     @Override
     public void unlock() {
@@ -155,24 +159,26 @@ public final class DistributedLock implements Lock {
     }
 
     /**
-     * The grant under which this thread has locked, even if it is lost by now. Other threads may use it.
+     * Returns the grant under which this thread acquired the lock, even if the grant has been lost since. Other threads
+     * may use the grant.
      *
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws IllegalMonitorStateException if this thread has not acquired the lock
      */
     public Grant grant() {
         return holding().grant();
     }
 
     /**
-     * The {@linkplain Grant#fencingToken fencing token} of this thread's grant. Locking again does not change it.
+     * Returns the {@linkplain Grant#fencingToken fencing token} of this thread's grant. Locking reentrantly does not
+     * change the token.
      *
-     * @throws IllegalMonitorStateException if this thread has not locked it
+     * @throws IllegalMonitorStateException if this thread has not acquired the lock
      */
     public long fencingToken() {
         return grant().fencingToken();
     }
 
-    /** Whether this thread has locked it, and the grant {@linkplain Grant#isValid is valid}. */
+    /** Returns true if this thread has acquired the lock and its grant {@linkplain Grant#isValid is valid}. */
     public boolean isHeldByCurrentThread() {
         Holding held = HELD.get().get(id);
         return held != null && held.grant().isValid();

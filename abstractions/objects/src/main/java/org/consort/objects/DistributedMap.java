@@ -54,19 +54,20 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p><b>Reads</b> send no message. They see every write that has completed on this member, but may lag behind other
- * members, for as long as this one is cut off. {@link #getLinearizable} does not lag. Iterators are weakly consistent,
- * and values are copies.
+ * members, for as long as this member is cut off. {@link #getLinearizable} does not lag. Iterators are weakly
+ * consistent, and values are copies.
  *
  * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear} and asynchronous writes
  * share entries. {@code compute} and {@code merge} call their function on the caller's thread. After a conflict, the
- * writers of that key take turns, and the function runs again. It must not write that key. {@code computeIfAbsent}
- * trusts a local read that finds the key. Bulk operations are not atomic. If the codec can't decode the previous value,
- * {@code put}, {@code replace} and {@code remove} throw after they have written.
+ * writers of that key take turns, and the function runs again. The function must not write that key.
+ * {@code computeIfAbsent} returns without contacting the group if a local read finds the key. Bulk operations are not
+ * atomic. If the codec can't decode the previous value, {@code put}, {@code replace} and {@code remove} throw after
+ * they have written.
  *
  * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
  * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is
  * the table {@code map.NAME} of the {@link Database}, whose limits apply: by default 1 GiB per map, and 1,024 tables.
- * An empty map gives up its table when another table needs the place. The {@linkplain org.consort.objects package}
+ * The table of an empty map may be dropped to make room for another table. The {@linkplain org.consort.objects package}
  * describes threads and errors.
  *
  * @param <K> the type of the keys
@@ -92,17 +93,17 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @FunctionalInterface
     public interface Listener<K, V> {
 
-        /** An entry was written, or removed if the value is empty. */
+        /** Called when an entry was written or removed. The value is empty for a removal. */
         void changed(K key, Optional<V> value);
 
-        /** An entry's time to live has passed. By default, this is reported as a removal. */
+        /** Called when an entry's time to live has passed. By default, this is reported as a removal. */
         default void expired(K key) {
             changed(key, Optional.empty());
         }
 
         /**
-         * Changes may have been missed, because the listener or its member was too far behind. The gap is also logged.
-         * Read the map again if you keep a copy of it.
+         * Called when changes may have been missed, because the listener or its member was too far behind. The gap is
+         * also logged. Read the map again if you keep a copy of it.
          */
         default void missed() {}
     }
@@ -141,13 +142,15 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     /**
      * Returns a view of this map whose writes expire. An entry is never removed early. It is removed 100 to 400 ms
-     * late, plus about 1 %. An outage counts: entries that expire during one are removed right after it.
+     * late, plus about 1 %. The time to live keeps running during an outage of the group: entries that expire during an
+     * outage are removed right after it.
      *
-     * <p>Every write through this view starts the time again. Through a map without a time to live, {@code compute},
-     * {@code computeIfPresent}, {@code merge} and {@code replaceAll} keep the time that an entry has left, while
-     * {@code put}, {@code putAll} and {@code replace} make the entry permanent.
+     * <p>Every write through this view restarts the entry's time to live. Through a map without a time to live,
+     * {@code compute}, {@code computeIfPresent}, {@code merge} and {@code replaceAll} keep the time that an entry has
+     * left, while {@code put}, {@code putAll} and {@code replace} make the entry permanent.
      *
-     * @param time from 1 ms to ten years; a write with another time throws {@link IllegalArgumentException}
+     * @param time from 1 ms to ten years; a write with a time outside this range throws
+     *     {@link IllegalArgumentException}
      */
     public DistributedMap<K, V> withTimeToLive(Duration time) {
         return new DistributedMap<>(table, keys, values, Optional.of(time), fence);
@@ -155,8 +158,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     /**
      * Returns a view of this map whose writes succeed only while the grant is valid and the group has not released it.
-     * Later ones throw {@link RejectedException} with {@link DatabaseError#STALE_TOKEN}. So no write of a holder is
-     * ordered after the grant to the next one.
+     * Later writes throw {@link RejectedException} with {@link DatabaseError#STALE_TOKEN}. No write by one holder is
+     * therefore ordered after the grant to the next holder.
      *
      * @throws IllegalArgumentException if the grant is from a group with another name
      */
@@ -166,7 +169,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
             throw new IllegalArgumentException(
                     "the grant is from group '" + groupName + "': use a lock of the map's own group");
         }
-        // After a partition under last-survivor, the other side may have granted a lock with the same handle.
+        // Also check the grant locally. After a partition under the last-survivor policy, the other side may have
+        // granted a lock with the same handle.
         Table guarded = new Table(table.session(), table.name(), () -> {
             if (!grant.isValid()) {
                 throw new RejectedException(DatabaseError.STALE_TOKEN, grant + " was released or lost: lock again");
@@ -176,8 +180,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Calls a listener for each later change, until the registration is closed. It may also get changes that this
-     * member had not applied yet.
+     * Calls a listener for each later change, until the registration is closed. The listener may also receive earlier
+     * changes that this member had not yet applied at the time of the call.
      */
     public Registration listen(Listener<? super K, V> listener) {
         requireNonNull(listener, "listener");
@@ -198,7 +202,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return valueOrNull(find(encode(key)));
     }
 
-    /** Returns the value after every write that has completed anywhere before this call. Takes a round trip. */
+    /**
+     * Returns the value of a key, reflecting every write that has completed on any member before this call. Takes a
+     * round trip.
+     */
     public Optional<V> getLinearizable(K key) {
         Key row = encode(key);
         return checkedIfAbsent(row, table.read(row)).map(this::value);
@@ -227,7 +234,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     @Override
     public int size() {
-        // Waits until this node has a replica.
+        // This dummy read waits until this node has a replica of the database.
         table.get(Key.of(0), Deadline.forRequest());
         TableInfo info = table.database().tables().get(table.name());
         return info == null ? 0 : (int) Math.min(info.rows(), Integer.MAX_VALUE);
@@ -249,7 +256,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     /**
      * Writes entries in batches of up to about 2,000 entries or 1 MiB, each of which is one entry of the log. Readers
      * may see some batches before the others. If this method throws, the entries up to the one that failed may have
-     * been written. {@link org.consort.NotExecutedException} means that none was.
+     * been written. {@link org.consort.NotExecutedException} means that no entry was written.
      */
     @Override
     public void putAll(Map<? extends K, ? extends V> entries) {
@@ -281,7 +288,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Removes an entry in the way in which {@link #putAsync} writes one. The future completes with the previous value.
+     * Removes an entry without waiting for the group, like {@link #putAsync}. The future completes with the previous
+     * value.
      */
     public CompletableFuture<Optional<V>> removeAsync(K key) {
         Key row = encode(key);
@@ -333,11 +341,15 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return writeIfValue(row, value, steps -> steps.delete(table.name(), row));
     }
 
-    /** The bytes usually match. If they don't, another version of the application may have written the same value. */
+    /**
+     * Performs a write if the row has the expected value. It first compares the encoded bytes, which usually match. If
+     * they differ, it compares the decoded values, because another version of the application may have encoded the same
+     * value differently.
+     */
     private boolean writeIfValue(Key key, Object value, UnaryOperator<Transaction.Builder> write) {
         byte[] expected = encodeValue(value);
         while (!tryWrite(key, write.apply(transaction().ifValue(table.name(), key, expected)))) {
-            // The replica now has the write that broke the condition.
+            // The local replica now contains the write that made the condition fail.
             Optional<Row> same = table.get(key, Deadline.forRequest()).filter(hasValue(value));
             if (same.isEmpty()) {
                 return false;
@@ -355,7 +367,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                 return true;
             }
             if (!matches(value(row), stored, encodeValue(stored))) {
-                // A caller that reads and tries again would never succeed.
+                // The value does not even match itself, so a caller that reads it and retries would loop forever.
                 throw new IllegalArgumentException(
                         "values of " + stored.getClass().getName()
                                 + " can't be compared, because they differ each time that they are read: use compute, or give the class an equals method that ignores that");
@@ -370,7 +382,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     @Override
     public @Nullable V compute(K key, BiFunction<? super K, ? super @Nullable V, ? extends @Nullable V> function) {
-        // The inherited method would compare the old value, which the function may have changed.
+        // Check the row's revision. The inherited method would compare the old value instead, which the function may
+        // have modified.
         Key row = encode(key);
         AtomicReference<@Nullable V> result = new AtomicReference<>();
         turns(row).update(old -> {
@@ -408,7 +421,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         keySet().forEach(key -> computeIfPresent(key, (same, old) -> requireNonNull(function.apply(key, old))));
     }
 
-    /** Removes up to {@code limit} rows that match, but none that was written after it was tested. */
+    /**
+     * Removes up to {@code limit} rows that match the predicate. Skips a row that is written between the test and the
+     * removal.
+     */
     private boolean removeRows(Predicate<Row> matches, long limit) {
         Iterator<Row> rows = table.rows(KeyRange.all(), Deadline::forRequest);
         long removed = 0;
@@ -425,8 +441,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     /**
-     * Removes the entries that were written before this call, on any member. It works in batches, as {@link #putAll}
-     * does.
+     * Removes all entries that were written on any member before this call. The removal works in batches, as
+     * {@link #putAll} does.
      */
     @Override
     public void clear() {
@@ -466,7 +482,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                 turns(row).write(getThenWrite.build().steps()).orThrow().rows().get(0));
     }
 
-    /** Returns false if a condition does not hold. */
+    /** Submits a write, and returns false if one of its conditions does not hold. */
     private boolean tryWrite(Key row, Transaction.Builder steps) {
         return Table.isCommitted(turns(row).write(steps.build().steps()));
     }
@@ -478,14 +494,17 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     // Encoding
 
-    /** A row's key can't be empty. So a zero byte is put before an empty key, and before a key that begins with one. */
+    /**
+     * Encodes a map key as a row key. A row key cannot be empty, so a zero byte is prepended to an empty key, and also
+     * to any key that already begins with a zero byte.
+     */
     @SuppressWarnings("unchecked") // The codec throws ClassCastException for another type, as Map allows.
     private Key encode(Object key) {
         byte[] bytes = keys.encode((K) requireNonNull(key, "key"));
         return bytes.length > 0 && bytes[0] != 0 ? Key.of(bytes) : Table.append(Key.of(new byte[1]), bytes);
     }
 
-    /** Throws if a key may only seem to be absent, because the table has keys of another type. */
+    /** Throws if the table contains keys of another type, in which case a key could wrongly appear to be absent. */
     private void checkKeyType(Key key) {
         if (!isKeyTypeChecked && keys instanceof BuiltInCodec<K> codec && codec.type() != byte[].class) {
             KeyRange own = codec.hasHeader()
@@ -496,7 +515,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                         .filter(row -> !own.contains(row.key()))
                         .ifPresent(row -> decode(row.key()));
             }
-            // From now on, these keys keep out those of other types.
+            // Once the table has a key of this type, no further check is needed, because writers with other key types
+            // then fail this check.
             isKeyTypeChecked = table.first(own, Deadline.forRequest()).isPresent();
         }
     }
@@ -506,7 +526,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return keys.decode(bytes[0] == 0 ? Arrays.copyOfRange(bytes, 1, bytes.length) : bytes);
     }
 
-    @SuppressWarnings("unchecked") // As for keys.
+    @SuppressWarnings("unchecked") // The codec throws ClassCastException for a value of another type, as Map allows.
     private byte[] encodeValue(Object value) {
         return values.encode((V) requireNonNull(value, "value"));
     }
@@ -603,7 +623,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         };
     }
 
-    /** The default spliterator relies on a size that does not change. */
+    /**
+     * Returns a spliterator of unknown size. The default spliterator assumes that the size does not change during
+     * iteration.
+     */
     private static <E> Spliterator<E> concurrent(Iterator<E> elements) {
         return Spliterators.spliteratorUnknownSize(elements, Spliterator.CONCURRENT | Spliterator.NONNULL);
     }

@@ -4,8 +4,8 @@ import java.util.concurrent.locks.ReadWriteLock;
 import org.consort.Group;
 
 /**
- * A pair of {@link DistributedLock}s: many threads in the group may hold the read lock, or one the write lock. Requests
- * are served in the order of the group's log, so readers can't starve a writer.
+ * A pair of {@link DistributedLock}s: many threads in the group may hold the read lock, or one thread may hold the
+ * write lock. Requests are served in the order of the group's log, so readers can't starve a writer.
  *
  * <p>A thread that holds the write lock may also take the read lock. A thread that holds only the read lock gets an
  * {@link IllegalStateException} when it asks for the write lock.

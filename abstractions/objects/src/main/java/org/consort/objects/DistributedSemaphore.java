@@ -17,8 +17,9 @@ import org.consort.database.Key;
  *
  * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes,
  * leaves or is excluded. It can be lost in the same ways as a {@link Grant}, so a paused holder may exceed the limit.
- * Members take turns, and so do the waiting threads of a member. All semaphores of a group can have 16,384 permits in
- * use. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
+ * Waiting members are served in turn, and so are the waiting threads within a member. All semaphores of a group
+ * together can have 16,384 permits in use. The {@linkplain org.consort.objects package} describes threads, timeouts and
+ * errors.
  */
 public final class DistributedSemaphore {
 
@@ -40,8 +41,8 @@ public final class DistributedSemaphore {
     /**
      * Returns the semaphore of this name.
      *
-     * @param permits from 1 to 10,000. It is not stored: each caller applies its own number, so use the same one
-     *     everywhere
+     * @param permits from 1 to 10,000. The number is not stored and each caller applies its own, so all members must
+     *     pass the same number
      */
     public static DistributedSemaphore of(Group group, String name, int permits) {
         if (permits < 1 || permits > PERMIT_LIMIT) {
@@ -58,7 +59,7 @@ public final class DistributedSemaphore {
 
     /**
      * Acquires a permit, or returns empty after the timeout. With a timeout of zero, it takes only a permit that is
-     * free and that nobody waits for.
+     * free and that no other caller is waiting for.
      */
     public Optional<Permit> tryAcquire(Duration timeout) throws InterruptedException {
 
@@ -70,7 +71,10 @@ public final class DistributedSemaphore {
         return Deadline.orInterrupted(permit);
     }
 
-    /** Only one caller of each node waits in the group, so that waiting threads don't use up its limit. */
+    /**
+     * Acquires a permit after the earlier callers at this node. Only one caller per node waits in the group, so that
+     * waiting threads do not use up the group's limit on lock requests.
+     */
     private Optional<Permit> acquireInTurn(Deadline deadline) {
         return target.table().session().inTurn(target.what(), deadline, () -> acquire(deadline));
     }
@@ -99,8 +103,8 @@ public final class DistributedSemaphore {
         }
 
         /**
-         * Returns the permit, and waits as {@link DistributedLock#unlock} does. Has no effect if the permit is closed
-         * or lost.
+         * Releases the permit, and waits for the release as {@link DistributedLock#unlock} does. Has no effect if the
+         * permit is already closed or lost.
          */
         @Override
         public void close() {

@@ -16,8 +16,9 @@ import org.consort.database.Transaction;
  *
  * <p>A grant needs no renewal. It is lost when someone else releases its lock, when its member leaves or is excluded,
  * or when the group has not confirmed the membership for three quarters of {@code suspicion.timeout.ms} (1.5 s by
- * default). So a member that is cut off usually gives up before another takes over. This is not guaranteed: a thread
- * can be paused right after it has checked {@link #isValid}. Only fencing makes a late write harmless.
+ * default). So a member that is cut off usually abandons its grant before another member takes over. This is not
+ * guaranteed: a thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write
+ * harmless.
  */
 public final class Grant {
 
@@ -30,10 +31,10 @@ public final class Grant {
     /**
      * The lock or permit to request.
      *
-     * @param what names it in messages
-     * @param belongsToThread whether only the thread that acquires it can release it
-     * @param request sends the request, with a timeout
-     * @param release sends the request that releases it
+     * @param what describes the lock or permit in messages
+     * @param belongsToThread whether only the acquiring thread can release the lock or permit
+     * @param request sends the request to acquire it, with a timeout
+     * @param release sends the request to release it
      */
     record Target(
             Table table,
@@ -42,7 +43,7 @@ public final class Grant {
             Function<Optional<Duration>, CompletableFuture<LockHandle>> request,
             Function<LockHandle, CompletableFuture<?>> release) {
 
-        /** A lock of the database. */
+        /** Creates a target for a database lock that belongs to the acquiring thread. */
         Target(Table table, String what, LockRequest lock, Function<LockHandle, CompletableFuture<?>> release) {
             this(
                     table,
@@ -53,10 +54,11 @@ public final class Grant {
         }
     }
 
-    /** Returns empty at the deadline. */
+    /** Acquires the target lock or permit. Returns empty if the deadline passes first. */
     static Optional<Grant> acquire(Target target, Deadline deadline) {
         Session session = target.table().session();
-        // A request that waits is withdrawn at the deadline. With a short timeout, even a free lock would be missed.
+        // With a finite timeout, first send a request that does not wait. A waiting request is withdrawn at the
+        // deadline, so with a short timeout it could miss even a free lock.
         boolean waits = deadline.isInfinite();
         do {
             Optional<Duration> timeout = waits ? Optional.empty() : Optional.of(Duration.ZERO);
@@ -80,8 +82,8 @@ public final class Grant {
     }
 
     /**
-     * The fencing token. A later holder has a greater token. So a resource outside the group can reject every request
-     * with a smaller token than one that it has seen.
+     * Returns the fencing token. A later holder has a greater token, so a resource outside the group can reject every
+     * request whose token is smaller than the greatest token that it has seen.
      *
      * <p>Tokens {@linkplain org.consort.database.ExtendedDatabase#tokenBase keep rising} even if the group loses its
      * state and is bootstrapped again.
@@ -90,7 +92,10 @@ public final class Grant {
         return handle().token().index();
     }
 
-    /** The database's lock. Pass it to {@link Transaction.Builder#ifHeld} to fence a transaction. */
+    /**
+     * Returns the handle of the underlying database lock. Pass it to {@link Transaction.Builder#ifHeld} to fence a
+     * transaction.
+     */
     public LockHandle handle() {
         return hold.handle();
     }
@@ -101,8 +106,8 @@ public final class Grant {
     }
 
     /**
-     * Calls a listener once, with the reason, if the grant is lost or has been lost. It is not called after a normal
-     * release. It may block, and does not wait behind the listeners of maps and topics.
+     * Calls a listener once, with the reason, if the grant is lost or has been lost. The listener is not called after a
+     * normal release. It may block, and does not wait behind the listeners of maps and topics.
      */
     public void onLost(Consumer<String> listener) {
         hold.onLost(listener);

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A lock or permit that this member holds. It ends once: it is released, or it is lost. Either way, the group is told
- * to release it.
+ * A lock or permit that this member holds. A hold ends exactly once, by being either released or lost. In both cases, a
+ * release request is sent to the group.
  */
 final class Hold {
 
@@ -29,12 +29,15 @@ final class Hold {
     private final MemberId member;
     private final LockHandle handle;
     private final Thread acquirer = Thread.currentThread();
-    /** Completes with the reason if it is lost, and without one if it is released. */
+    /** Completes when the hold ends: with the reason if it was lost, or with an empty value if it was released. */
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
-    /** Completes when the group is told to release it. */
+    /** Completes just before the release request is sent to the group. */
     private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
-    /** Completes when that request has been submitted. A leave that did not wait for this would refuse it. */
+    /**
+     * Completes when the release request has been submitted. Leaving the group must wait for this, or the request would
+     * be refused.
+     */
     private final CompletableFuture<Void> releaseSent = new CompletableFuture<>();
 
     private final Queue<CompletableFuture<Void>> listenerCalls = new ConcurrentLinkedQueue<>();
@@ -47,7 +50,7 @@ final class Hold {
     }
 
     /**
-     * Begins to watch for its loss.
+     * Starts to monitor the hold, so that its loss is detected.
      *
      * @throws org.consort.NotExecutedException if the node is leaving
      */
@@ -65,7 +68,11 @@ final class Hold {
         });
     }
 
-    /** The holder gets most of the time to finish its work, and the rest to notice that it must stop. */
+    /**
+     * Called when the node begins to leave the group. The holder gets three quarters of the time limit to finish its
+     * work; the hold is then revoked, and the holder has the rest of the time to stop. If the owning thread is dead,
+     * the hold is released immediately.
+     */
     private void nodeLeaves(Duration limit) {
         if (target.belongsToThread() && !acquirer.isAlive()) {
             revoke().thenCompose(told -> giveUp());
@@ -75,8 +82,8 @@ final class Hold {
     }
 
     /**
-     * Tells the holder to stop because the node leaves, but keeps others out until it releases. Completes when the
-     * listeners have returned.
+     * Marks the hold as lost because the node is leaving, but keeps the lock in the group until the holder releases it.
+     * The future completes when the loss listeners have returned.
      */
     CompletableFuture<Void> revoke() {
         return end.complete(lost(LEAVING))
@@ -92,7 +99,10 @@ final class Hold {
         return handle;
     }
 
-    /** Gives it up if the lease of the membership has expired. */
+    /**
+     * Marks the hold as lost if this member's lease has expired, or if the lock was released and the callback that
+     * reports the release is overdue.
+     */
     void check() {
         if (!givenUp.isDone()) {
             session.whyExpired(member).ifPresent(this::lose);
@@ -119,13 +129,16 @@ final class Hold {
         return !end.isDone();
     }
 
-    /** Why it was lost. Empty if it is valid, or was released. */
+    /** Returns the reason why the hold was lost, or empty if it is still valid or was released normally. */
     Optional<String> loss() {
         check();
         return end.getNow(Optional.empty());
     }
 
-    /** The end. Its dependents run on the timer's thread, so they must not run application code. */
+    /**
+     * Returns a future that completes when the hold is released or lost. Its dependent stages run on the timer's
+     * thread, so they must not run application code.
+     */
     CompletableFuture<Optional<String>> end() {
         return end;
     }
@@ -146,7 +159,7 @@ final class Hold {
         session.awaitRelease(giveUp());
     }
 
-    /** Tells the group to release it, unless that was done. */
+    /** Sends the release request to the group, unless it has already been sent. */
     CompletableFuture<Void> giveUp() {
         if (!givenUp.complete(null)) {
             return givenUp;

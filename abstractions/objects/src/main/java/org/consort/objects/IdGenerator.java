@@ -14,9 +14,9 @@ import org.consort.database.Transaction;
 /**
  * Generates positive IDs that are unique within a group. It reserves them in blocks, so most calls send no message.
  *
- * <p>The IDs of one generator object increase. Those of different objects and members are not ordered, and there are
- * gaps. The first block has 64 IDs, and each further one is twice as large, up to about a million. So keep the object,
- * and do not create one for each ID.
+ * <p>The IDs of one generator object increase. IDs from different generator objects or members are not ordered, and
+ * there are gaps. The first block has 64 IDs, and each further block is twice as large, up to about a million. So keep
+ * the object, and do not create one for each ID.
  *
  * <p>IDs do not repeat even if the group loses its state. Like
  * {@linkplain org.consort.database.ExtendedDatabase#tokenBase fencing tokens}, they start from the time at which the
@@ -58,7 +58,10 @@ public final class IdGenerator {
         }
     }
 
-    /** One thread reserves the next block for all. After the deadline, the caller asks again. */
+    /**
+     * Replaces an exhausted block. One thread reserves the next block while the other threads wait. If the deadline
+     * passes first, the method returns and its caller tries again.
+     */
     private void replace(Block usedUp) {
         Deadline deadline = Deadline.forRequest();
         table.session().inTurn(this, deadline, () -> {
@@ -73,7 +76,8 @@ public final class IdGenerator {
         Outcome<CommitResult> outcome;
         long base;
         do {
-            // A block stays unused if its outcome is unknown, or if it is unknown to which base it belongs.
+            // Discard a block and reserve another if the outcome is unknown, or if the token base changed during the
+            // request, so that the block's base is uncertain.
             base = table.database().tokenBase();
             outcome = table.submit(Transaction.builder().add(table.name(), key, size), deadline);
         } while (outcome.isDone()

@@ -81,26 +81,28 @@ public final class LeaderElection {
     }
 
     /**
-     * Enters the election, and runs the task each time that this candidate becomes leader. Returns at once. A candidate
-     * that loses leadership enters again, until the node leaves the group.
+     * Enters the election, and runs the task each time that this candidate becomes leader. Returns immediately. A
+     * candidate that loses leadership re-enters the election, until the node leaves the group.
      *
-     * @return withdraws the candidate when it is closed. Closing interrupts the task, and waits until it has ended and
-     *     another candidate can lead. Closing does not wait in the task itself, in a callback of a group, or in an
-     *     interrupted thread
+     * @return a registration that withdraws the candidate when it is closed. Closing interrupts the task, and waits
+     *     until the task has ended and another candidate can lead. Closing does not wait if it is called from the task
+     *     itself, from a callback of a group, or from an interrupted thread
      * @throws org.consort.NotExecutedException if the node is leaving the group
      */
     public Registration run(Task task) {
         Candidate candidate = new Candidate(requireNonNull(task, "task"));
         Registration delay = table.session().group().delayLeave(candidate::nodeLeaves);
-        // Only its grant has to delay the leave.
+        // Stop delaying the node's leave once the candidate has withdrawn. If the candidate is the leader, its grant
+        // delays the leave separately.
         CompletableFuture.anyOf(candidate.withdrawn, candidate.ended).thenRun(delay::close);
         candidate.thread.start();
         return candidate;
     }
 
     /**
-     * The leader as this member knows it, which may be out of date. Empty if there is none, if it is withdrawing, or if
-     * this member is not {@linkplain Group.State#ACTIVE active}. Sends no message.
+     * Returns the leader according to this member's local replica, which may be out of date. Returns empty if there is
+     * no leader, if the leader is withdrawing, or if this member is not {@linkplain Group.State#ACTIVE active}. Sends
+     * no message.
      */
     public Optional<MemberId> leader() {
         if (table.session().group().state() != Group.State.ACTIVE) {
@@ -112,8 +114,8 @@ public final class LeaderElection {
     }
 
     /**
-     * Calls a listener with the current {@link #leader}, and again when that changes, until the registration is closed.
-     * The calls come one at a time. A slow listener skips leaders that have been replaced meanwhile.
+     * Calls a listener with the current {@link #leader}, and again whenever the leader changes, until the registration
+     * is closed. The calls are made one at a time. A slow listener skips leaders that have been replaced meanwhile.
      */
     public Registration listen(Consumer<Optional<MemberId>> listener) {
         requireNonNull(listener, "listener");
@@ -135,7 +137,10 @@ public final class LeaderElection {
         };
     }
 
-    /** The leader locks the election's row, and writes its token there. Observers read who has written the row. */
+    /**
+     * One candidate in the election. To become leader, it locks the election's row and writes its fencing token to the
+     * row. Observers identify the leader as the member that wrote the row.
+     */
     private final class Candidate implements Registration {
 
         private final Task task;
@@ -165,7 +170,8 @@ public final class LeaderElection {
                 } catch (Throwable e) {
                     failed(e);
                 }
-                // If this clears the interrupt of a withdrawal, the loop still sees the withdrawal.
+                // Clear the interrupt flag. If the interrupt came from a withdrawal, the loop condition still detects
+                // the withdrawal.
                 Thread.interrupted();
             }
             ended.complete(null);
@@ -174,7 +180,8 @@ public final class LeaderElection {
         private void lead(Grant grant, CompletableFuture<Void> resigned) throws Exception {
             CompletableFuture<Void> interrupted =
                     grant.hold().end().thenAccept(loss -> loss.ifPresent(why -> thread.interrupt()));
-            // The row counts for as long as its member lives, which may be longer than the candidate's bundle.
+            // Resign when the candidate's bundle stops. Otherwise the row would name this member as the leader for as
+            // long as the member lives.
             Registration resignation = table.session().group() instanceof ClientScope scope
                     ? scope.sendAtEnd(node -> resign(node.get(Database.class), grant.handle()))
                     : () -> {};
@@ -190,24 +197,31 @@ public final class LeaderElection {
                     Blocking.join(CompletableFuture.anyOf(withdrawn, interrupted));
                 }
             } catch (Exception e) {
-                // After a loss, an exception is the expected way to end.
+                // Rethrow only while the grant is valid. After leadership is lost, an exception is the expected way for
+                // the task to end.
                 if (grant.isValid()) {
                     throw e;
                 }
                 LOG.debug("election={} the task of a former leader has ended", key, e);
             } finally {
-                // A task that has returned may have started work that only onLost ends.
+                // If the node is leaving, run the onLost listeners before the release. A task that has returned may
+                // have started work that only such a listener stops.
                 leaveLimit.ifPresent(
                         limit -> Blocking.awaitUninterruptibly(grant.hold().revoke(), limit.toNanos()));
                 grant.hold().release();
-                // The release may continue in the background, which ends with the bundle.
+                // Keep the resignation registered until the group has answered, because a release that continues in the
+                // background stops with the bundle.
                 resigned.thenRun(resignation::close);
-                // The interrupt must not hit the next term.
+                // Wait until any interrupt for this loss has been delivered, so that it cannot hit the next term of
+                // leadership.
                 Blocking.join(interrupted);
             }
         }
 
-        /** The lock is held until the task has ended. Observers should not count on this leader meanwhile. */
+        /**
+         * Deletes the election's row when the leader withdraws. The lock stays held until the task has ended, but
+         * observers should no longer rely on this leader.
+         */
         private void retract(Grant grant) {
             if (grant.isValid()) {
                 table.database()

@@ -14,21 +14,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the application's listeners, which may block. It keeps to its usual number of threads while calls end. If hardly
- * any ends, the running ones may hang, or wait for queued ones. Then it adds threads, up to {@value #MAX_THREADS}.
- * Thread-safe.
+ * A thread pool for the application's listeners, which may block. It stays within its usual number of threads as long
+ * as calls keep completing. If hardly any call completes, the running calls may be hung or waiting for queued calls, so
+ * the pool adds threads, up to {@value #MAX_THREADS}. Thread-safe.
  */
 final class ListenerPool {
 
     static final int THREADS = 64;
     static final int MAX_THREADS = 2048;
-    /** Fewer calls than this between two checks are a stall. */
+    /** The pool counts as stalled if fewer calls than this complete between two checks. */
     static final int MIN_CALLS = 16;
 
     static final ListenerPool EVENTS = new ListenerPool("consort-objects-listener", THREADS);
-    /** A holder must learn of its loss even if other listeners are busy. */
+    /**
+     * Runs the listeners for lost grants. It is a separate pool, because a holder must learn of its loss even if other
+     * listeners are busy.
+     */
     static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MAX_THREADS);
-    /** Sends asynchronous writes. It runs no listeners, since those may wait for the writes. */
+    /** Sends asynchronous writes. It runs no listeners, because listeners may wait for the writes. */
     static final ListenerPool WRITERS = new ListenerPool("consort-objects-writer", THREADS);
     /** Completes the futures of asynchronous writes, and so runs their stages. */
     static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
@@ -52,17 +55,21 @@ final class ListenerPool {
                 check -> Threads.schedule(CHECK_NANOS, check));
     }
 
-    /** @param timer runs a task when the next check is due */
+    /**
+     * Creates a pool.
+     *
+     * @param timer runs a task when the next check for a stall is due
+     */
     ListenerPool(int usualThreads, Executor threads, Consumer<Runnable> timer) {
         this.usualThreads = usualThreads;
         this.threads = threads;
         this.timer = timer;
     }
 
-    /** Runs application code here, and logs what it throws. */
+    /** Runs application code on the calling thread, and logs any exception that it throws. */
     static void call(Runnable listener) {
         try {
-            // The previous listener may have left its thread interrupted.
+            // Clear the interrupt flag, which the previous listener may have left set.
             Thread.interrupted();
             listener.run();
         } catch (Throwable e) {
@@ -75,14 +82,20 @@ final class ListenerPool {
         serveQueue();
     }
 
-    /** Runs tasks that are usually brief. They share one thread until the next check. */
+    /**
+     * Runs tasks that are usually brief. They share one thread, and get more threads only if some are still queued at
+     * the next check.
+     */
     void executeAll(List<Runnable> brief) {
         tasks.addAll(brief);
         serveQueue();
         watch();
     }
 
-    /** Whether a task with more work should give up its thread. */
+    /**
+     * Returns true if all usual threads are busy and tasks are queued. A task that has more work should then yield its
+     * thread.
+     */
     boolean isContended() {
         return workers.get() >= usualThreads && !tasks.isEmpty();
     }
@@ -101,7 +114,8 @@ final class ListenerPool {
         long seen = triggers.get();
         call(task);
         if (triggers.addAndGet(-seen) > 0) {
-            // This worker takes it, unless it takes another task and blocks there.
+            // Queue the next run without starting a worker. This worker will take it, unless it blocks in another task
+            // first, which the stall check detects.
             tasks.add(() -> runSerially(task, triggers));
             watch();
         }
@@ -143,7 +157,7 @@ final class ListenerPool {
     }
 
     private void check(long endedBefore) {
-        // Tasks that were meant to be brief may not be.
+        // First grow to the usual number of threads, because tasks that were expected to be brief may be slow.
         for (int i = 0; i < THREADS && !tasks.isEmpty(); i++) {
             addWorker(usualThreads);
         }
@@ -157,7 +171,7 @@ final class ListenerPool {
         isWatching.set(false);
         serveQueue();
         if (!tasks.isEmpty()) {
-            // One more worker may not be enough for all tasks that wait.
+            // Schedule another check, because one more worker may not be enough for all queued tasks.
             watch();
         }
     }

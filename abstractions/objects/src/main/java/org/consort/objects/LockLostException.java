@@ -1,8 +1,8 @@
 package org.consort.objects;
 
 /**
- * The thread had acquired a {@link DistributedLock}, but its {@link Grant} was lost. Another thread may have held the
- * lock since then.
+ * Thrown when a thread had acquired a {@link DistributedLock} but its {@link Grant} was lost. Another thread may have
+ * held the lock since then.
  */
 public final class LockLostException extends IllegalMonitorStateException {
 

@@ -12,19 +12,19 @@ import java.util.function.IntSupplier;
 import org.consort.database.Key;
 
 /**
- * Limits how many threads of this node wait for locks in the group, so that any number can wait without using up the
- * database's limit. The others wait here, in the order of their arrival.
+ * Limits how many threads of this node have lock requests waiting in the group, so that any number of threads can wait
+ * without using up the database's limit. Further threads queue in this object, in the order of their arrival.
  *
- * <p>A lock may always have one request. It may have another while it has fewer than this node has left. So a single
- * lock takes at most half of them, and leaves room for other locks (dynamic thresholds; Choudhury and Hahne 1998).
- * Thread-safe.
+ * <p>Each lock may always have one request. It may have another request as long as it has fewer requests than remain in
+ * this node's allowance. A single lock therefore takes at most half of the allowance, and leaves room for other locks
+ * (dynamic thresholds; Choudhury and Hahne 1998). Thread-safe.
  */
 final class LockQueues {
 
-    /** The limit of a node in a group of up to eight members. */
+    /** The maximum number of waiting lock requests of one node, in a group of up to eight members. */
     static final int NODE_REQUESTS = 1024;
 
-    /** What all nodes have together: half of the database's limit. */
+    /** The maximum number of waiting lock requests of all nodes together, which is half of the database's limit. */
     private static final int GROUP_REQUESTS = 8192;
 
     private final IntSupplier members;
@@ -34,12 +34,16 @@ final class LockQueues {
 
     private record Waiters(Set<CompletableFuture<Void>> admitted, Set<CompletableFuture<Void>> queued) {}
 
-    /** @param members returns the size of the group */
+    /**
+     * Creates empty queues.
+     *
+     * @param members returns the number of members in the group
+     */
     LockQueues(IntSupplier members) {
         this.members = members;
     }
 
-    /** Adds a waiter. Its future completes when it may ask the group. */
+    /** Adds a waiter. Its future completes when the waiter may send its lock request to the group. */
     void add(Key lock, CompletableFuture<Void> waiter) {
         guard.lock();
         try {
@@ -51,7 +55,7 @@ final class LockQueues {
         }
     }
 
-    /** Removes a waiter that has the lock, or has given up. */
+    /** Removes a waiter that has acquired the lock or has stopped waiting. */
     void remove(Key lock, CompletableFuture<Void> waiter) {
         guard.lock();
         try {

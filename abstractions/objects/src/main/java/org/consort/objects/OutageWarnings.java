@@ -7,12 +7,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
 
 /**
- * Decides when to warn that calls wait for an unavailable group. Only the outage counts, because a call may have waited
- * for a lock or an element long before it. Thread-safe.
+ * Decides when to warn that calls are waiting for an unavailable group. Only the time since the start of the outage
+ * counts, because a call may have been waiting for a lock or a queue element long before. Thread-safe.
  */
 final class OutageWarnings {
 
-    /** How often a waiting call checks, and so how exactly the start of an outage is known. */
+    /**
+     * The interval at which a waiting call checks the group's state. It is also the precision with which the start of
+     * an outage is known.
+     */
     static final long CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -25,7 +28,7 @@ final class OutageWarnings {
         this.activeNanos = nowNanos;
     }
 
-    /** Returns for how long the outage has held up the call, if a warning is due. */
+    /** Returns how long the outage has delayed the call if a warning is due, otherwise empty. */
     Optional<Duration> check(Deadline call, Group.State state, long nowNanos) {
         if (state == Group.State.ACTIVE) {
             activeNanos = nowNanos;

@@ -34,12 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the objects of one group share on this node: blocking requests, and the lease of the membership.
+ * The state that all distributed objects of one group share on this node. It sends blocking requests, and maintains a
+ * lease on this node's membership.
  *
- * <p>The group releases what a member holds when it excludes that member. A member that is paused or cut off does not
- * learn of that. So while it holds anything, it asks for read points, which only a member gets. It gives up its holds
- * if it has had no answer for three quarters of the suspicion timeout, counted from the question. That is usually
- * before the others exclude it. See ADR 50.
+ * <p>When the group excludes a member, it releases that member's locks and permits. A member that is paused or cut off
+ * does not learn of its exclusion. So while it holds any lock or permit, it periodically requests a read point, which
+ * the group grants only to members. It abandons its holds if it has received no answer for three quarters of the
+ * suspicion timeout, counted from when it sent the last answered request. That is usually before the other members
+ * exclude it. See ADR 50.
  */
 final class Session {
 
@@ -48,7 +50,10 @@ final class Session {
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TICKS_PER_LEASE = 15;
 
-    /** A session refers to its group, so a strong reference would keep both forever. */
+    /**
+     * The session of each group. The values are weak references, because a session refers to its group, and a strong
+     * reference would prevent both from being garbage-collected.
+     */
     private static final Map<Group, WeakReference<Session>> SESSIONS = Collections.synchronizedMap(new WeakHashMap<>());
 
     private final Group group;
@@ -60,7 +65,7 @@ final class Session {
     private final LockQueues lockQueues;
     private final AtomicBoolean isTicking = new AtomicBoolean();
 
-    /** This node was a member at this time, or later. */
+    /** The latest time at which this node is known to have still been a member. */
     private final AtomicLong confirmedNanos;
 
     private final OutageWarnings outageWarnings = new OutageWarnings(System.nanoTime());
@@ -73,7 +78,10 @@ final class Session {
         this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
     }
 
-    /** A group has one session at a time, because the order of local writes and of local waiters depends on that. */
+    /**
+     * Returns the group's session, and creates it if necessary. A group must have only one session at a time, because
+     * the session orders this node's writes and waiting threads.
+     */
     static Session of(Group group) {
         WeakReference<Session> known = SESSIONS.get(requireNonNull(group, "group"));
         Session session = known == null ? null : known.get();
@@ -85,7 +93,7 @@ final class Session {
                         group, new WeakReference<>(created), (old, own) -> old.refersTo(null) ? own : old)
                 .get();
         Reference.reachabilityFence(created);
-        // The session of another thread may just have been collected.
+        // Retry if the merge kept another thread's session, which has been garbage-collected since.
         return current == null ? of(group) : current;
     }
 
@@ -118,9 +126,9 @@ final class Session {
     }
 
     /**
-     * Whether the member that wrote a row has left the group permanently. Read the row before this call, so that the
-     * view is at least as new as the row. A node that is joining again may have newer rows than its view, and so does
-     * not judge.
+     * Returns true if the member that wrote a row has left the group permanently. Read the row before this call, so
+     * that the view is at least as new as the row. Returns false while this node is rejoining, because its rows may
+     * then be newer than its view.
      */
     boolean isGone(MemberId writer) {
         View view = group.view();
@@ -130,8 +138,8 @@ final class Session {
     // Requests
 
     /**
-     * Sends a request, and repeats it while it is certainly not executed. At the deadline, it cancels the request, and
-     * the outcome is unknown.
+     * Sends a request, and retries it as long as it fails for a transient reason without having been executed. When the
+     * deadline passes, cancels the request and returns an unknown outcome.
      */
     <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
         Threads.checkMayWait();
@@ -156,7 +164,7 @@ final class Session {
         }
     }
 
-    /** Reads this node's replica, and waits if there is none at the moment. */
+    /** Reads this node's replica. If the node currently has no replica, retries until the deadline. */
     <T> T readLocally(Supplier<T> read, Deadline deadline) {
         while (true) {
             try {
@@ -169,7 +177,7 @@ final class Session {
         }
     }
 
-    /** Whether a request failed for a reason that may pass. */
+    /** Returns true if a request failed for a transient reason, or its outcome is unknown. */
     boolean isTransient(Outcome<?> outcome) {
         return outcome instanceof Outcome.Unknown
                 || outcome instanceof Outcome.NotExecuted<?> failure
@@ -177,7 +185,10 @@ final class Session {
                         && !hasLeft();
     }
 
-    /** Whether a request was executed. False if it failed for a reason that may pass; other failures are thrown. */
+    /**
+     * Returns true if a request was executed, or false if it failed for a transient reason. Throws for any other
+     * failure.
+     */
     boolean succeeded(Outcome<?> outcome) {
         if (outcome instanceof Outcome.Failure<?> failure && !isTransient(outcome)) {
             throw failure.exception();
@@ -185,7 +196,10 @@ final class Session {
         return outcome.isDone();
     }
 
-    /** Waits for a future, and reports if the group is why that takes long. Returns false at the deadline. */
+    /**
+     * Waits for a future, and logs a warning if the wait is long because the group is unavailable. Returns false if the
+     * deadline passes first.
+     */
     boolean await(CompletableFuture<?> future, Deadline deadline) {
         while (!deadline.await(future, OutageWarnings.CHECK_NANOS)) {
             reportIfUnavailable(deadline);
@@ -196,7 +210,7 @@ final class Session {
         return true;
     }
 
-    /** Returns false if the deadline is over afterwards. */
+    /** Sleeps for the given time, or until the deadline. Returns false if the deadline has passed. */
     private boolean pause(long nanos, Deadline deadline) {
         deadline.await(new CompletableFuture<>(), nanos);
         reportIfUnavailable(deadline);
@@ -216,8 +230,8 @@ final class Session {
     }
 
     /**
-     * Sends a request that is safe to repeat, until the group has answered it or this node has left. Does not block.
-     * Nobody else would release what a live member holds.
+     * Sends an idempotent request, and retries it until the group has answered or this node has left. Does not block.
+     * Releases need this, because the group never releases the locks of a live member by itself.
      */
     CompletableFuture<Void> sendUntilAnswered(Supplier<CompletableFuture<?>> request) {
         CompletableFuture<Void> answered = new CompletableFuture<>();
@@ -238,8 +252,8 @@ final class Session {
     }
 
     /**
-     * Runs an action after those that other threads of this node have started with the same key. Returns empty if the
-     * deadline passes first.
+     * Runs an action after the actions that other threads of this node have started with the same key. Returns empty if
+     * the deadline passes first.
      */
     <T> Optional<T> inTurn(Object key, Deadline deadline, Supplier<Optional<T>> action) {
         Threads.checkMayWait();
@@ -252,7 +266,7 @@ final class Session {
         }
     }
 
-    /** Afterwards, the first in the queue has the turn. */
+    /** Modifies the queue for a key, and then gives the turn to the waiter at its head. */
     private void changeQueue(Object key, Consumer<Deque<CompletableFuture<Void>>> change) {
         queues.compute(key, (same, old) -> {
             Deque<CompletableFuture<Void>> queue = old == null ? new ArrayDeque<>() : old;
@@ -268,8 +282,8 @@ final class Session {
     // The lease
 
     /**
-     * Starts to watch something that the group has granted. If the lease can't be confirmed, releases it and returns
-     * empty.
+     * Starts to monitor a lock or permit that the group has granted. If this node's membership cannot be confirmed,
+     * releases the lock or permit and returns empty.
      *
      * @param request when the granted request was sent, and by which incarnation
      */
@@ -291,7 +305,8 @@ final class Session {
 
     private boolean isConfirmed(Request request, Deadline deadline) {
         confirm(request.sentNanos());
-        // After a long wait, the grant may be as old as the request. The first answer may also be late, at the end of
+        // The grant confirms the membership only as of the time of its request, which may be long ago, so ask for a
+        // newer confirmation. Ask up to twice, because the first answer may also be stale if it arrives at the end of
         // an outage.
         for (int i = 0; i < 2 && System.nanoTime() - confirmedNanos.get() > leaseNanos / 4; i++) {
             send(this::askForConfirmation, deadline);
@@ -299,16 +314,20 @@ final class Session {
         return whyExpired(request.member()).isEmpty();
     }
 
-    /** The incarnation of this node, and the time, before a request was sent. */
+    /** This node's incarnation and the time, both recorded just before a request was sent. */
     record Request(MemberId member, long sentNanos) {}
 
     Request newRequest() {
         return new Request(group.self(), System.nanoTime());
     }
 
-    /** Why this incarnation can no longer rely on what it holds. Empty if it can. */
+    /**
+     * Returns the reason why the given incarnation can no longer rely on its locks and permits, or empty if it still
+     * can.
+     */
     Optional<String> whyExpired(MemberId member) {
-        // Read first: a later incarnation may confirm its own membership.
+        // Read the confirmation time before checking the incarnation. Otherwise the time could come from a later
+        // incarnation that has confirmed its own membership.
         long silentNanos = System.nanoTime() - confirmedNanos.get();
         if (silentNanos >= leaseNanos) {
             silentNanos = group.spi().sinceConfirmed().map(Duration::toNanos).orElse(silentNanos);
@@ -324,14 +343,17 @@ final class Session {
                         + " ms: the node was paused or cut off, or the group is blocked");
     }
 
-    /** Whether the callback thread may be a whole lease behind. */
+    /**
+     * Returns true if the callback thread has delivered no confirmation for a whole lease, so that its other callbacks
+     * may be delayed as well.
+     */
     boolean callbacksLag() {
         return System.nanoTime() - confirmedNanos.get() >= leaseNanos;
     }
 
     /**
-     * Waits for a release, so that others find the thing free afterwards. If it takes longer than a lease, it continues
-     * in the background.
+     * Waits for a release to complete, so that other callers find the lock or permit free afterwards. If the release
+     * takes longer than a lease, it continues in the background.
      */
     void awaitRelease(CompletableFuture<Void> released) {
         if (Threads.mayWait()) {
@@ -387,7 +409,8 @@ final class Session {
         } catch (RuntimeException e) {
             LOG.debug("group={} a lease could not be checked, and the next tick tries again", group.name(), e);
         }
-        // Last, so that a tick that starts again schedules only one more.
+        // Schedule the next tick last, so that a tick that is restarted after an OutOfMemoryError does not schedule
+        // two.
         scheduleTick(stateListener);
     }
 

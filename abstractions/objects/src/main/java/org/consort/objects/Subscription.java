@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the events of a watch to a listener that may block. If the listener falls behind, further events are dropped.
- * When it has caught up, a new watch reads them from the database's history. So the queue is bounded, and a slow
- * listener does not slow down the group.
+ * When the listener has caught up, a new watch reads the dropped events from the database's history. So the queue is
+ * bounded, and a slow listener does not slow down the group.
  */
 final class Subscription implements Registration {
 
@@ -87,7 +87,7 @@ final class Subscription implements Registration {
         replaceWatch(Optional.empty());
     }
 
-    /** Receives the events of one watch, until the queue is full. Callback thread. */
+    /** Receives the events of one watch until the queue is full. Runs on the callback thread. */
     private final class Receiver implements WatchListener {
 
         private boolean isSuspended;
@@ -109,7 +109,8 @@ final class Subscription implements Registration {
 
         @Override
         public void compacted(long after, long to) {
-            // If the node has adopted an earlier revision, the next watch has to start there.
+            // Report the gap even while suspended if the node has adopted an earlier revision, because the next watch
+            // has to start at that revision.
             if (!isSuspended || to < position) {
                 LOG.warn(
                         "CONSORT-O104 group={} table={} keys={} a listener may have missed events after revision {}",

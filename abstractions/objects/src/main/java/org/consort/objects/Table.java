@@ -53,7 +53,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return new Table(Session.of(group), name, () -> {});
     }
 
-    /** The key of an object that has one row. */
+    /** Returns the row key for an object that is stored in a single row. */
     static Key key(String objectName) {
         byte[] bytes = Utf8.encode(requireNonNull(objectName, "name"));
         if (bytes.length == 0 || bytes.length > NAME_LIMIT_BYTES || objectName.indexOf('\0') >= 0) {
@@ -63,7 +63,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return Key.of(bytes);
     }
 
-    /** The prefix of the keys of an object that has many rows. No object's prefix begins with that of another. */
+    /**
+     * Returns the key prefix for an object that is stored in many rows. No object's prefix begins with the prefix of
+     * another object.
+     */
     static Key prefix(String objectName) {
         return append(key(objectName), new byte[1]);
     }
@@ -86,7 +89,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return session.database();
     }
 
-    /** See {@link Session#send}. */
+    /**
+     * Sends a request as {@link Session#send} does. If the table does not exist, creates it and sends the request
+     * again.
+     */
     <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
         Outcome<T> outcome = session.send(request, deadline);
         while (outcome.isRejected(DatabaseError.NO_SUCH_TABLE)) {
@@ -116,13 +122,16 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return submit(steps, Deadline.forRequest()).orThrow();
     }
 
-    /** Returns false if a condition does not hold. This node's replica then contains the write that broke it. */
+    /**
+     * Commits a transaction, or returns false if one of its conditions does not hold. In that case, this node's replica
+     * already contains the write that made the condition fail.
+     */
     boolean tryCommit(Transaction.Builder steps, Deadline deadline) {
         return isCommitted(submit(steps, deadline));
     }
 
     /**
-     * Deletes the rows of a range that were written before this call, on any member.
+     * Deletes the rows of a range that were written on any member before this call.
      *
      * @param conditions returns the steps that precede each deletion
      */
@@ -135,7 +144,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
                 row -> new WriteBatch.Write(row.key(), conditions.get().delete(name, row.key()), 0));
     }
 
-    /** Returns false after a conflict, and throws other failures. */
+    /**
+     * Returns true if the transaction was committed, or false if it failed with a conflict. Throws for any other
+     * failure.
+     */
     static boolean isCommitted(Outcome<CommitResult> outcome) {
         if (outcome instanceof Outcome.Failure<?> failure && !outcome.isRejected(DatabaseError.CONFLICT)) {
             throw failure.exception();
@@ -156,7 +168,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return read(key, Deadline.forRequest()).orThrow();
     }
 
-    /** For a request that does not change the object, an unknown outcome is the same as no execution. */
+    /**
+     * Converts an unknown outcome into a failure that reports the request as not executed. The two are equivalent for a
+     * request that does not change the object.
+     */
     static <T> Outcome<T> notExecuted(Outcome<?> failure) {
         if (failure instanceof Outcome.Unknown<?> unknown) {
             return new Outcome.NotExecuted<>(Outcome.Reason.BLOCKED, unknown.detail());
@@ -178,7 +193,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
                 Spliterators.spliteratorUnknownSize(rows(range, () -> deadline), Spliterator.ORDERED), false);
     }
 
-    /** Like {@link #scan}, with a deadline for each page. */
+    /** Like {@link #scan}, but obtains a new deadline for each page of rows. */
     Iterator<Row> rows(KeyRange range, Supplier<Deadline> deadlines) {
         return new Iterator<>() {
             private Iterator<Row> page = Collections.emptyIterator();
@@ -224,8 +239,8 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     }
 
     /**
-     * Makes an attempt, and repeats it after each matching change of these rows until it has a result. Returns empty at
-     * the deadline.
+     * Runs {@code attempt}, and repeats it after each matching change in the key range until it returns a result.
+     * Returns empty if the deadline passes first.
      */
     <T> Optional<T> await(
             KeyRange range, Predicate<RowEvent> matches, Deadline deadline, Supplier<Optional<T>> attempt) {
@@ -246,7 +261,10 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         }
     }
 
-    /** A local read fails only when the attempt's deadline is over, and that is a timeout. */
+    /**
+     * Runs one attempt, and returns empty if it fails for a transient reason. A local read fails in that way only after
+     * its deadline has passed, so the failure counts as a timeout.
+     */
     private <T> Optional<T> attempt(Supplier<Optional<T>> attempt) {
         try {
             Optional<T> result = attempt.get();
@@ -266,7 +284,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     /**
      * Calls a trigger on the group's callback thread after each matching change of these rows.
      *
-     * @param membershipMatters whether to call it for a change of the view or of this node's state too
+     * @param membershipMatters whether to call the trigger also when the view or this node's state changes
      */
     Registration onChange(
             KeyRange range, Predicate<RowEvent> matches, BooleanSupplier membershipMatters, Runnable trigger) {

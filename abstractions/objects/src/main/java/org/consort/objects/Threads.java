@@ -9,7 +9,10 @@ import org.consort.spi.ThreadRole;
 /** The threads of this package. They are daemons, and end when they are idle. */
 final class Threads {
 
-    /** Runs no application code, so that nothing delays the end of a grant. */
+    /**
+     * The thread for this package's timers. It runs no application code, so that nothing can delay the detection of a
+     * lost grant.
+     */
     private static final ScheduledThreadPoolExecutor TIMER =
             new ScheduledThreadPoolExecutor(1, task -> daemon("consort-objects-timer", task));
 
@@ -29,8 +32,8 @@ final class Threads {
     }
 
     /**
-     * Returns a task that starts again after an {@link OutOfMemoryError}, which another thread may have caused. For
-     * tasks that nobody else would restart.
+     * Wraps a task so that it restarts after an {@link OutOfMemoryError}, which another thread may have caused. Used
+     * for tasks that would otherwise never be restarted.
      */
     static Runnable despiteFullHeap(Runnable task) {
         return () -> {
@@ -45,12 +48,15 @@ final class Threads {
         };
     }
 
-    /** False on the threads that complete a group's futures. */
+    /** Returns true if the calling thread may block. Returns false on the threads that complete a group's futures. */
     static boolean mayWait() {
         return !ThreadRole.CALLBACK.isCurrent() && !ThreadRole.EVENT_LOOP.isCurrent();
     }
 
-    /** Called before a request is sent, so that the exception means that nothing has happened. */
+    /**
+     * Throws if the calling thread must not block. Call it before sending a request, so that the exception implies that
+     * the request had no effect.
+     */
     static void checkMayWait() {
         if (!mayWait()) {
             throw new IllegalStateException("a callback of a group called a blocking method of a distributed object,"

@@ -14,7 +14,7 @@ import org.consort.database.Transaction;
  *
  * <p>Messages are not kept for later subscribers. A subscriber that is slow, or whose member was excluded for a while,
  * catches up from the database's history: the last 65,536 writes or 64 MiB, of all tables. It never slows down
- * publishers. If it falls further behind, it is told that it has {@linkplain Subscriber#missed missed} messages.
+ * publishers. If it falls further behind, it is notified that it has {@linkplain Subscriber#missed missed} messages.
  *
  * <p>A message has at most 1.5 MiB. The {@linkplain org.consort.objects package} describes threads and errors.
  *
@@ -22,7 +22,10 @@ import org.consort.database.Transaction;
  */
 public final class Topic<T> {
 
-    /** Subscribers read the history, so the row itself is not needed. */
+    /**
+     * The time to live of a message's row. It can be minimal, because subscribers read messages from the database's
+     * history, not from the row.
+     */
     private static final Duration ROW_LIFETIME = Duration.ofMillis(1);
 
     private final Table table;
@@ -37,10 +40,10 @@ public final class Topic<T> {
     @FunctionalInterface
     public interface Subscriber<T> {
 
-        /** A message was published, on any member. */
+        /** Called for each message that is published on any member. */
         void onMessage(T message);
 
-        /** Messages may have been missed at this point. The gap is also logged. */
+        /** Called when messages may have been missed at this point in the sequence. The gap is also logged. */
         default void missed() {}
     }
 
@@ -60,7 +63,7 @@ public final class Topic<T> {
         return new Topic<>(group, name, codec);
     }
 
-    /** Publishes a message. Returns when it has its place in the order, without waiting for subscribers. */
+    /** Publishes a message. Returns as soon as the group has ordered the message, without waiting for subscribers. */
     public void publish(T message) {
         byte[] bytes = codec.encode(requireNonNull(message, "message"));
         table.commit(Transaction.builder().put(table.name(), key, bytes, ROW_LIFETIME));

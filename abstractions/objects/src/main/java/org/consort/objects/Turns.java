@@ -25,23 +25,29 @@ import org.consort.spi.Blocking;
 /**
  * Writes a row fairly. An update is optimistic at first. After a conflict it waits for a
  * {@linkplain org.consort.database.ExtendedDatabase#acquireTurn turn}, and other writers of the row then wait behind
- * it. Turns only order the writers: the conditions of a transaction make it safe.
+ * it. Turns only provide fairness. Correctness depends solely on the conditions of each transaction.
  */
 record Turns(Table table, Key key) {
 
     private static final Duration MIN_TURN = Duration.ofSeconds(1);
     private static final Duration MAX_TURN = Duration.ofSeconds(64);
-    /** During a turn, only writers that take none cause conflicts. */
+    /**
+     * The maximum number of attempts. While a writer has the turn, only writers that do not take turns can cause a
+     * conflict.
+     */
     private static final int ATTEMPTS = 64;
 
     private static final long FULL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /**
-     * A function may write other rows. It must not wait for their turns, because their holders may be waiting for its
-     * own.
+     * True while the current thread holds a turn. An update function may write other rows, but must not wait for their
+     * turns, because their holders may be waiting for this thread's turn.
      */
     private static final ThreadLocal<Boolean> HAS_TURN = ThreadLocal.withInitial(() -> false);
 
-    /** Submits steps that need no earlier read. Such writes don't disturb each other, so they share a turn. */
+    /**
+     * Submits steps that do not depend on an earlier read. Such writes do not conflict with each other, so they share a
+     * turn.
+     */
     Outcome<CommitResult> write(List<TransactionStep> steps) {
         List<TransactionStep> yielding = new ArrayList<>(steps);
         yielding.add(new TransactionStep.IfNoTurn(table.name(), key));
@@ -52,8 +58,8 @@ record Turns(Table table, Key key) {
     }
 
     /**
-     * Reads the row, and submits the steps that a function returns for it. Calls the function on this thread, again
-     * after each conflict.
+     * Reads the row, and submits the steps that a function returns for it. The function runs on the calling thread, and
+     * runs again after each conflict.
      */
     void update(Function<Optional<Row>, Transaction.Builder> function) {
         AtomicLong functionNanos = new AtomicLong();
@@ -88,7 +94,7 @@ record Turns(Table table, Key key) {
             Outcome<CommitResult> outcome =
                     table.submit(new Transaction(steps, Optional.of(turn), true), Deadline.forRequest());
             isReleased = outcome.isDone();
-            // The turn may have expired.
+            // If the turn has expired, submit the steps again without it.
             return outcome.isRejected(DatabaseError.STALE_TOKEN) ? submitWithoutTurn(steps) : outcome;
         } finally {
             HAS_TURN.remove();
@@ -102,14 +108,17 @@ record Turns(Table table, Key key) {
         return table.submit(new Transaction(steps, Optional.empty(), false), Deadline.forRequest());
     }
 
-    /** Waits for other writers for as long as it takes, but not for a group that is unavailable. */
+    /**
+     * Acquires a turn. Waits indefinitely for other writers, but fails if the group is unavailable when the request
+     * times out.
+     */
     private LockHandle await(LockRequest request) {
         Deadline deadline = Deadline.forRequest();
         int refusals = 0;
         while (true) {
             Outcome<LockHandle> outcome = table.send(() -> table.database().acquireTurn(request), deadline);
             if (outcome.isRejected(DatabaseError.LIMIT) && ++refusals < ATTEMPTS) {
-                // So many wait that the queue is full.
+                // The database's limit on waiting lock requests is reached, so pause and retry.
                 Blocking.awaitUninterruptibly(new CompletableFuture<>(), FULL_PAUSE_NANOS);
                 deadline = Deadline.forRequest();
             } else if (table.session().succeeded(outcome)) {

@@ -36,11 +36,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>An item returns to its place in the queue if it is closed without an acknowledgement, or if its worker's member
  * crashes, leaves or is excluded. So each item is processed <em>at least once</em>. A worker that was paused may still
- * be working on an item that another has taken since.
+ * be working on an item that another worker has taken since.
  *
- * <p>An item that fails repeatedly does not block the others, and is never discarded. From its second attempt on, it
- * returns to the back of the queue. If it was closed, that is logged, and happens after a delay that doubles from 100
- * ms to a minute.
+ * <p>An item that fails repeatedly does not block the other items, and is never discarded. From its second attempt on,
+ * it returns to the back of the queue. If such an item is closed without an acknowledgement, a warning is logged, and
+ * the item returns after a delay that doubles from 100 ms to a minute.
  *
  * <p>An item has at most 1.5 MiB. All queues of a group share the table {@code objects.queues}, which holds 1 GiB by
  * default. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
@@ -75,25 +75,25 @@ public final class WorkQueue<T> {
         return new WorkQueue<>(group, name, codec);
     }
 
-    /** Adds an item behind all items that were added before this call, on any member. */
+    /** Adds an item behind all items that were added on any member before this call. */
     public void add(T value) {
         byte[] bytes = codec.encode(requireNonNull(value, "value"));
         table.commit(Transaction.builder().enqueue(table.name(), prefix, bytes));
     }
 
-    /** Takes the first item that no worker has. Waits for as long as it takes. */
+    /** Takes the first item that no worker has taken. Waits indefinitely if there is none. */
     public Item take() throws InterruptedException {
         return poll(Deadline.interruptible(Long.MAX_VALUE)).orElseThrow();
     }
 
-    /** Takes the first item that no worker has, or returns empty after the timeout. */
+    /** Takes the first item that no worker has taken, or returns empty after the timeout. */
     public Optional<Item> poll(Duration timeout) throws InterruptedException {
         return poll(Deadline.interruptible(timeout));
     }
 
     /**
-     * The number of items that are not acknowledged, including those that workers have. Takes time in proportion to
-     * that number.
+     * Returns the number of unacknowledged items, including the items that workers have taken. Takes time proportional
+     * to that number.
      */
     public long size() {
         table.read(prefix);
@@ -101,8 +101,9 @@ public final class WorkQueue<T> {
     }
 
     /**
-     * Removes the items that were added before this call, on any member, including those that workers have. A long
-     * queue is removed in several batches. The queue can be used again afterwards, and waiting workers keep waiting.
+     * Removes the items that were added on any member before this call, including the items that workers have taken. A
+     * long queue is removed in several batches. The queue can be used again afterwards, and waiting workers keep
+     * waiting.
      */
     public void delete() {
         table.deleteAll(KeyRange.prefix(prefix), Transaction::builder);
@@ -127,7 +128,7 @@ public final class WorkQueue<T> {
         return event.row().filter(row -> row.version() % 2 == 1).isPresent();
     }
 
-    /** Returns empty if no item is free, or at the deadline. */
+    /** Claims the first free item. Returns empty if no item is free or the deadline has passed. */
     private Optional<Item> claim(Deadline deadline) {
         while (!deadline.isOver()) {
             Outcome<Optional<Item>> outcome = table.send(this::sendClaim, deadline);
@@ -138,9 +139,13 @@ public final class WorkQueue<T> {
         return Optional.empty();
     }
 
-    /** If the caller cancels the future, the item returns to the queue. */
+    /**
+     * Sends a request to claim the first free item. If the caller cancels the future, a claimed item is returned to the
+     * queue.
+     */
     private CompletableFuture<Optional<Item>> sendClaim() {
-        // An item that is in progress when its node leaves would be processed twice.
+        // Delay the node's leave while it has a claimed item, because an item that is in progress when its node leaves
+        // would be processed twice.
         Registration leaveDelay = table.session().group().delayLeave(limit -> {});
         CompletableFuture<Outcome<Optional<Item>>> answer = new CompletableFuture<>();
         Transaction claim = Transaction.builder().claim(table.name(), prefix).build();
@@ -156,7 +161,7 @@ public final class WorkQueue<T> {
         return ValueFuture.of(answer);
     }
 
-    /** An item that a worker has taken. Close it after use. Any thread may use it, one at a time. */
+    /** An item that a worker has taken. Close it after use. Any thread may use it, but only one thread at a time. */
     public final class Item implements AutoCloseable {
 
         private final Row row;
@@ -175,17 +180,19 @@ public final class WorkQueue<T> {
         }
 
         /**
-         * How often the item has been taken, including this time. Use it to give up on an item that fails repeatedly. A
-         * call that was interrupted or timed out while the item was on its way counts too.
+         * Returns how often the item has been taken, including this time. Use it to give up on an item that fails
+         * repeatedly. The count includes calls that claimed the item but were interrupted or timed out before they
+         * received it.
          */
         public int attempt() {
             return (int) Math.min(row.version() / 2, Integer.MAX_VALUE);
         }
 
         /**
-         * Removes the item from the queue. Returns false if it was closed or its member was excluded since, so that it
-         * may be processed twice, or if the queue was deleted. Repeating a successful call returns true. After an
-         * {@link org.consort.OutcomeUnknownException}, false may also mean that the first call has removed it.
+         * Removes the item from the queue. Returns false if the queue was deleted, or if the item was closed or its
+         * member was excluded after the item was taken. In the last two cases the item may be processed twice.
+         * Repeating a successful call returns true. After an {@link org.consort.OutcomeUnknownException}, false may
+         * also mean that the first call removed the item.
          */
         public boolean ack() {
             if (!isAcknowledged && !isClosed) {
@@ -197,8 +204,8 @@ public final class WorkQueue<T> {
         }
 
         /**
-         * Returns the item to the queue, unless it was acknowledged. After its first attempt, this waits as
-         * {@link DistributedLock#unlock} does.
+         * Returns the item to the queue, unless it was acknowledged. If this was the item's first attempt, the method
+         * waits for the group as {@link DistributedLock#unlock} does.
          */
         @Override
         public void close() {
@@ -222,7 +229,10 @@ public final class WorkQueue<T> {
             requeueAfter(millis);
         }
 
-        /** This member keeps its claim meanwhile. If it ends, the group frees the item. */
+        /**
+         * Returns the item to the queue after a delay, during which this member keeps its claim. If the member leaves
+         * the view in the meantime, the group frees the item.
+         */
         private void requeueAfter(long millis) {
             Threads.schedule(TimeUnit.MILLISECONDS.toNanos(millis), () -> requeue());
         }
@@ -232,7 +242,8 @@ public final class WorkQueue<T> {
         }
 
         private CompletableFuture<CommitResult> ifClaimed(UnaryOperator<Transaction.Builder> steps) {
-            // A later incarnation may have another history, in which this key and revision belong to another item.
+            // Fail if this node has rejoined since the claim. The new incarnation may have another history, in which
+            // this key and revision belong to another item.
             if (!row.writer().equals(Optional.of(table.session().group().self()))) {
                 return ValueFuture.failed(
                         new Outcome.Rejected<>(DatabaseError.CONFLICT, "the worker's member was excluded"));

@@ -20,15 +20,19 @@ import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
 
 /**
- * Sends several writes to one table as one transaction. Each write has the outcome that it would have had alone: a
- * rejected transaction has had no effect, so its two halves are sent again, one after the other. Not thread-safe.
+ * Sends several writes to one table as one transaction. Each write has the same outcome as if it had been sent alone: a
+ * rejected transaction has no effect, so the batch is split in half and the halves are sent one after the other. Not
+ * thread-safe.
  */
 final class WriteBatch {
 
-    /** A larger entry would delay the entries of other callers. A single write may exceed this limit. */
+    /**
+     * The maximum size of a batch, because a larger log entry would delay the entries of other callers. A single write
+     * may exceed this limit.
+     */
     private static final int LIMIT_BYTES = 1 << 20;
 
-    /** What a step takes in an entry besides its key and its value, at most. */
+    /** An upper bound on the size of a transaction step in a log entry, not counting its key and value. */
     private static final int STEP_BYTES = 96;
 
     private final Table table;
@@ -46,7 +50,7 @@ final class WriteBatch {
             this(key, steps.build().steps(), valueBytes);
         }
 
-        /** Includes the step that checks the row's turn. */
+        /** Returns the number of transaction steps, including the step that checks the row's turn. */
         int stepCount() {
             return steps.size() + 1;
         }
@@ -64,7 +68,10 @@ final class WriteBatch {
         this.table = table;
     }
 
-    /** Sends a write for each source, in order and in as few batches as possible. Throws at the first failure. */
+    /**
+     * Converts each source element to a write, and sends the writes in order, in as few batches as possible. Throws at
+     * the first failure.
+     */
     static <T> void sendAll(Table table, Iterator<T> sources, Function<T, Write> toWrite) {
         Threads.checkMayWait();
         Progress progress = new Progress();
@@ -79,7 +86,7 @@ final class WriteBatch {
         batch.send(progress);
     }
 
-    /** Counts the writes that have succeeded, and throws a failure. */
+    /** Counts the writes that have succeeded, and throws as soon as a write fails. */
     private static final class Progress implements Consumer<List<Outcome<Optional<Row>>>> {
 
         private long written;
@@ -92,7 +99,10 @@ final class WriteBatch {
             written += outcomes.size();
         }
 
-        /** A call that has had an effect must not be reported as not executed. */
+        /**
+         * Adapts a failure that occurred after some writes had succeeded, because a call that has had an effect must
+         * not be reported as not executed.
+         */
         private Outcome.Failure<?> partial(Outcome.Failure<?> failure) {
             String detail = failure.detail() + ". The first " + written + " writes of this call have taken effect";
             return failure instanceof Outcome.Rejected<?> rejected
@@ -102,8 +112,9 @@ final class WriteBatch {
     }
 
     /**
-     * Returns false if the write needs another batch; an empty batch takes any write. A batch writes each row only
-     * once, because listeners would see only the last value. Additions are the exception: counters have no listeners.
+     * Adds a write, or returns false if the write needs another batch. An empty batch accepts any write. A batch writes
+     * each row only once, because listeners would see only the last value. Additions are exempt from that rule, because
+     * counters have no listeners.
      */
     boolean tryAdd(Write write) {
         boolean fits = steps + write.stepCount() <= Transaction.MAX_STEPS && bytes + write.bytes() <= LIMIT_BYTES;
@@ -129,14 +140,17 @@ final class WriteBatch {
         }
     }
 
-    /** Like {@link #send}, but stops at the first write that would wait for its turn. That write has no outcome. */
+    /**
+     * Like {@link #send}, but stops at the first write that would have to wait for its turn. No outcome is reported for
+     * that write or the later ones.
+     */
     void sendWithoutWaiting(Consumer<List<Outcome<Optional<Row>>>> receiver) {
         if (!writes.isEmpty()) {
             send(writes, false, receiver);
         }
     }
 
-    /** Returns whether all writes have an outcome. */
+    /** Sends some of the writes. Returns false if it stopped at a write that would have to wait for its turn. */
     private boolean send(List<Write> part, boolean waits, Consumer<List<Outcome<Optional<Row>>>> receiver) {
         Outcome<CommitResult> outcome = submit(part, waits);
         if (part.size() > 1 && mayFailInPart(outcome)) {
@@ -154,13 +168,16 @@ final class WriteBatch {
         return true;
     }
 
-    /** Whether a transaction had no effect, for a reason that may not apply to all of its writes. */
+    /** Returns true if a transaction failed without effect, for a reason that may apply to only some of its writes. */
     private static boolean mayFailInPart(Outcome<?> outcome) {
         return outcome instanceof Outcome.Rejected
                 || outcome instanceof Outcome.NotExecuted<?> refused && refused.reason() == Outcome.Reason.TOO_LARGE;
     }
 
-    /** A batch yields to the turns of its rows. Only a single write waits for its turn. */
+    /**
+     * Submits writes as one transaction, which is rejected if another writer has the turn for one of the rows. Only a
+     * single write can wait for its turn instead.
+     */
     private Outcome<CommitResult> submit(List<Write> part, boolean waits) {
         try {
             if (waits && part.size() == 1) {

@@ -78,7 +78,7 @@ class AsyncWritesTest {
             }
         });
 
-        // The first writes find no table, and are sent again.
+        // The table does not exist yet, so the first writes fail and are retried.
         var futures = IntStream.range(0, 1_000)
                 .mapToObj(i -> map.putAsync("k" + i % 10, i))
                 .toList();
@@ -108,7 +108,7 @@ class AsyncWritesTest {
                         database.get("map.m", Key.of("k" + i)).orElseThrow().revision())
                 .distinct()
                 .count();
-        // Some may have been taken together with the first write.
+        // Some of the writes may have been batched with the write that holds the others back.
         assertTrue(revisions <= 2, revisions + " revisions");
     }
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** {@code putAll}, {@code clear}, and the deletion of objects. */
+/** Tests {@code putAll}, {@code clear}, and the deletion of distributed objects. */
 class BulkWritesTest {
 
     @RegisterExtension
@@ -229,7 +229,7 @@ class BulkWritesTest {
         var closed = queue.take();
         long before = logIndex();
         var worker = Caller.start(queue::take);
-        // The worker has tried once before and once after it began to watch.
+        // Wait until the worker has tried to claim an item twice: once before it started its watch, and once after.
         Caller.awaitAt(group, () -> logIndex() >= before + 2);
 
         queue.delete();

@@ -17,12 +17,12 @@ import org.consort.Group;
 import org.consort.database.Database;
 import org.consort.spi.Blocking;
 
-/** A call on a thread of its own. */
+/** A call that runs on a separate thread, together with its future result. */
 record Caller<T>(Thread thread, CompletableFuture<T> result) {
 
     private static final ThreadLocal<ThreadKind> KIND = ThreadLocal.withInitial(() -> ThreadKind.PLAIN);
 
-    /** Uses the same kind of thread as the present one. */
+    /** Starts the call on a new thread of the same {@code ThreadKind} as the current thread. */
     static <T> Caller<T> start(Callable<T> call) {
         return start(KIND.get(), call);
     }
@@ -43,7 +43,7 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
         return new Caller<>(Blocking.join(thread), result);
     }
 
-    /** Runs a call on so many threads for each group, and returns the results. */
+    /** Runs a call on the given number of threads for each group, and returns all results. */
     static <T> List<T> onAll(List<Group> groups, int threads, Function<Group, Callable<T>> call) {
         List<Caller<T>> callers = groups.stream()
                 .map(call)
@@ -66,7 +66,9 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
                         && database.tables().get(table).rows() == count);
     }
 
-    /** Checks a condition after each round trip. */
+    /**
+     * Waits until the condition is true, checking it again after each round trip to the group. Fails after a timeout.
+     */
     static void awaitAt(Group group, BooleanSupplier condition) {
         Deadline deadline = Deadline.forRequest();
         while (!condition.getAsBoolean()) {

@@ -182,7 +182,7 @@ class DistributedLockTest {
         assertInstanceOf(ConsortException.class, duringPause.failure());
         RejectedException late = assertThrows(RejectedException.class, () -> fenced.put("owner", "a, late"));
         assertEquals(DatabaseError.STALE_TOKEN, late.errorCode());
-        // The group rejects it too, without the map's own check.
+        // The group also rejects a write with the stale token when the write bypasses the map's local check.
         Transaction unchecked = Transaction.builder()
                 .ifHeld(held.grant().handle())
                 .delete("map.m", Key.of("owner"))
@@ -204,7 +204,7 @@ class DistributedLockTest {
         held.lock();
         DistributedMap<String, String> fenced = map("c").fencedBy(held.grant());
         fenced.put("k", "in time");
-        // The holder learns of the release on its callback thread, which is kept busy.
+        // Block the holder's callback thread, on which the holder would be notified of the release.
         CompletableFuture<Void> isChecked = new CompletableFuture<>();
         consort.group("a").listen(new GroupListener() {
             @Override
@@ -404,7 +404,7 @@ class DistributedLockTest {
         Set<Long> tokens = ConcurrentHashMap.newKeySet();
         lock.lock();
         tokens.add(lock.fencingToken());
-        // More than the pool has spare threads for.
+        // Start more tasks than the common pool has spare threads.
         CompletableFuture<?>[] tasks = Stream.generate(() -> CompletableFuture.runAsync(() -> {
                     lock.lock();
                     tokens.add(lock.fencingToken());

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The examples of {@code docs/guide/objects.md} and {@code docs/guide/testing-applications.md}. */
+/** Runs the code examples of {@code docs/guide/objects.md} and {@code docs/guide/testing-applications.md}. */
 class ExamplesTest {
 
     @RegisterExtension

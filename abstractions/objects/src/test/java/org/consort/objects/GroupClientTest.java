@@ -39,7 +39,10 @@ import org.consort.spi.model.StateMachineContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What a bundle holds ends with the bundle, while its node stays in the group. */
+/**
+ * Tests that the locks, permits and registrations of a bundle are released when the bundle stops and its
+ * {@code GroupClient} is closed, while the node stays in the group.
+ */
 class GroupClientTest {
 
     private final ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
@@ -114,7 +117,7 @@ class GroupClientTest {
         assertFalse(running.isDone());
     }
 
-    /** The API of a model that never answers. */
+    /** The API of a test model whose futures never complete. */
     public interface Gate {
         @Cancellable
         CompletableFuture<Void> awaitOpening();
@@ -199,7 +202,7 @@ class GroupClientTest {
         others.create("t").join();
         LockRequest request = LockRequest.exclusive("t", Key.of("k"));
         LockHandle lock = others.lock(request).join();
-        // In a callback, the answer can't arrive before the end.
+        // Run inside a callback, so that the reply to the lock request cannot arrive before the client is closed.
         others.onRelease(lock, () -> {
             var outcome = Outcome.of(client.group().get(Database.class).lock(request));
             client.close().thenRun(() -> events.add(String.valueOf(outcome.getNow(null))));
@@ -268,7 +271,7 @@ class GroupClientTest {
         own.submit(add).join();
         Transaction claim = Transaction.builder().claim("t", queue).build();
         LockHandle lock = others.lock(LockRequest.exclusive("t", Key.of("k"))).join();
-        // In a callback, the answer can't arrive before the cancellation.
+        // Run inside a callback, so that the reply to the claim cannot arrive before the claim is cancelled.
         others.onRelease(lock, () -> events.add("cancelled " + own.submit(claim).cancel(false)));
         others.unlock(lock).join();
         assertEquals("cancelled true", Caller.next(events));

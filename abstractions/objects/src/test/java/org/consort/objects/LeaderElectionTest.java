@@ -30,7 +30,7 @@ class LeaderElectionTest {
         return LeaderElection.of(consort.group(member), "e");
     }
 
-    /** Enters the election as the candidate at this position. */
+    /** Registers the member as a candidate, and waits until it has the given position in the queue of candidates. */
     private Registration run(String member, int position) {
         Registration candidate = election(member).run(grant -> {
             events.add(member + " leads");
@@ -133,7 +133,7 @@ class LeaderElectionTest {
             });
             expect("leads");
             patient.stop("a");
-            // The timer would fire after 30 s.
+            // Without an immediate notification, a timer would only detect the loss after 30 s.
             assertEquals("lost", events.poll(15, TimeUnit.SECONDS));
         }
     }

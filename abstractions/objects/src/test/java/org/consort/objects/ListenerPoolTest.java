@@ -11,7 +11,10 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** The test decides when threads and the timer run. A thread that does not run is like one whose listener blocks. */
+/**
+ * Tests how the listener pool grows. The tests decide when the pool's threads and its timer run. A thread that the test
+ * does not run simulates a thread that is blocked in a listener.
+ */
 class ListenerPoolTest {
 
     private final List<Runnable> threads = new ArrayList<>();

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
- * Runs the tests of a class, and their {@link Caller}s, on each {@link ThreadKind}. The default tier uses only the two
- * that are least like a plain thread.
+ * Runs the tests of a class, and their {@link Caller}s, once on each {@link ThreadKind}. The default test tier uses
+ * only the two kinds that differ most from a plain thread: common pool threads and virtual threads.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @ClassTemplate

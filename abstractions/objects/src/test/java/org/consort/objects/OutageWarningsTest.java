@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 
 class OutageWarningsTest {
 
-    /** The times in the warnings about a call that waits for 85 s, in a group that blocks after 60 s. */
+    /**
+     * Simulates a call that waits for 85 s in a group that becomes blocked after 60 s. Returns the durations, in
+     * seconds, that the outage warnings report.
+     */
     private static List<Long> warnedSeconds(Deadline call) {
         OutageWarnings warnings = new OutageWarnings(call.startNanos());
         return IntStream.rangeClosed(1, 85)

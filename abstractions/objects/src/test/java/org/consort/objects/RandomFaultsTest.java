@@ -42,8 +42,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Threads of every kind use all objects at random, while they are interrupted and time out, and members crash, stop,
- * are excluded and recover. The seed fixes the faults, but not the scheduling of threads. Node a never ends.
+ * A randomized test in which threads of every kind use all distributed objects. Meanwhile the threads are interrupted
+ * and time out, and members crash, stop, are excluded and recover. The seed determines the faults, but not the thread
+ * scheduling. Node a is never crashed or stopped.
  */
 class RandomFaultsTest {
 
@@ -63,7 +64,10 @@ class RandomFaultsTest {
 
     private record Holder(Group group, BooleanSupplier isValid) {}
 
-    /** Updates that were acknowledged with these results, and the number of those that may have run. */
+    /**
+     * Tracks increments of a shared number: the results of the acknowledged increments, and the count of increments
+     * whose outcome is unknown.
+     */
     private record Sum(Set<Long> results, AtomicLong unknown) {
 
         Sum() {
@@ -216,7 +220,7 @@ class RandomFaultsTest {
             call.execute();
             calls.release();
         } catch (InterruptedException | LockLostException | NotExecutedException | OutcomeUnknownException expected) {
-            // The caller is told, so no promise is broken.
+            // These failures are reported to the caller, so they do not violate any guarantee.
         } catch (Throwable e) {
             if (!(e instanceof RejectedException rejected && rejected.errorCode() == DatabaseError.STALE_TOKEN)) {
                 violations.add(e);
@@ -275,7 +279,7 @@ class RandomFaultsTest {
         }
     }
 
-    /** The holder starts tasks in the common pool that want the lock too. */
+    /** Tries to acquire the lock. While holding it, starts tasks in the common pool that compete for the same lock. */
     private void lock(Group group, Duration timeout, int tasks) throws InterruptedException {
         DistributedLock lock = DistributedLock.of(group, "x");
         if (lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -310,8 +314,9 @@ class RandomFaultsTest {
     }
 
     /**
-     * A holder that was excluded may not know that yet, so it counts only if it is still valid after a read point. That
-     * proves that its incarnation was a member when the holders were listed.
+     * Runs {@code work} as a holder, and asserts that at most {@code limit} holders are valid at the same time. An
+     * excluded holder may not have noticed its exclusion yet, so a holder counts only if it is still valid after a read
+     * point. The read point proves that the holder's incarnation was a member when the holders were listed.
      */
     private void hold(String what, int limit, Holder holder, Runnable work) {
         Set<Holder> inside = holders.computeIfAbsent(what, none -> ConcurrentHashMap.newKeySet());

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 
-/** The threads from which applications call. */
+/** The kinds of thread from which an application may call the distributed objects. */
 enum ThreadKind {
     PLAIN,
     COMMON_POOL,

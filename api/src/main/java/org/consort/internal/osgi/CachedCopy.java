@@ -14,19 +14,21 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
 /**
- * A configuration that Config Admin may have kept from the container's previous run. Components get it seconds before
- * File Install reads the file again, and File Install never notices that a file was deleted meanwhile.
+ * Checks a configuration that Config Admin may have cached from the container's previous run against its file.
+ * Components receive the cached copy seconds before File Install reads the file again, and File Install never notices
+ * that a file was deleted while the container was stopped.
  *
- * <p>Each configuration is checked once per run. A later difference from its file is an edit through Config Admin, and
- * must survive an update of the component's bundle. So the result is kept as a service of the system bundle.
+ * <p>Each configuration is checked only once per run of the container. If it differs from its file later, it was edited
+ * through Config Admin, and that edit must survive an update of the component's bundle. The result of the check is
+ * therefore stored as a service of the system bundle.
  */
 final class CachedCopy {
 
     private static final String CONFIRMED = "consort.configuration.confirmed";
 
     /**
-     * It is called by reflection. If the API's bundle imported it, an update of Config Admin would refresh every
-     * application.
+     * The class name of Config Admin, which is called by reflection. If the API bundle imported its package, an update
+     * of Config Admin would refresh every application.
      */
     private static final String ADMIN = "org.osgi.service.cm.ConfigurationAdmin";
 
@@ -43,7 +45,10 @@ final class CachedCopy {
         this.file = file;
     }
 
-    /** Empty if this version needs no check. */
+    /**
+     * Returns a checker for this version of a configuration, or empty if the version has no file or was already checked
+     * in this run.
+     */
     static Optional<CachedCopy> of(BundleContext context, ConfigurationVersion version) {
         return ConfigurationFile.of(context, version)
                 .map(file -> new CachedCopy(context, version.pid(), file))
@@ -51,7 +56,7 @@ final class CachedCopy {
                         .noneMatch(mark -> copy.pid.equals(mark.getProperty(CONFIRMED))));
     }
 
-    /** Records that the configuration is from this run. */
+    /** Records that the configuration is up to date in this run of the container, so that it is not checked again. */
     void confirm() {
         context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION)
                 .getBundleContext()
@@ -59,9 +64,9 @@ final class CachedCopy {
     }
 
     /**
-     * Returns what Config Admin has now, which may be newer than the component's properties.
+     * Returns Config Admin's current version of the configuration, which may be newer than the component's properties.
      *
-     * @throws PostponedException if that is not what the file says
+     * @throws PostponedException if that version does not match the file
      */
     ConfigurationVersion current() {
         ServiceReference<?> admin =
@@ -87,14 +92,16 @@ final class CachedCopy {
             throws ReflectiveOperationException {
         Class<?> type = admin.getBundle().loadClass("org.osgi.service.cm.Configuration");
         if (Files.notExists(file.path())) {
-            // Karaf creates a configuration a moment before its file.
+            // Allow a grace period before deleting the configuration, because Karaf creates a configuration shortly
+            // before it writes the file.
             missingSinceNanos = missingSinceNanos.or(() -> Optional.of(System.nanoTime()));
             if (System.nanoTime() - missingSinceNanos.orElseThrow() > GRACE_NANOS) {
                 type.getMethod("delete").invoke(configuration);
             }
             throw new PostponedException("its cached copy to be dropped, because the file no longer exists");
         }
-        // Configuration plugins change what components get, so the stored values are compared.
+        // Compare the file with the stored values, because configuration plugins modify the values that components
+        // receive.
         ConfigurationVersion stored = version(type.getMethod("getProperties").invoke(configuration));
         if (!file.yields(stored.settings())) {
             throw file.unread();
@@ -103,7 +110,7 @@ final class CachedCopy {
                 type.getMethod("getProcessedProperties", ServiceReference.class).invoke(configuration, admin));
     }
 
-    @SuppressWarnings("unchecked") // As Configuration declares it.
+    @SuppressWarnings("unchecked") // The cast is safe, because Configuration declares this return type.
     private static ConfigurationVersion version(Object properties) {
         return ConfigurationVersion.of(FrameworkUtil.asMap((Dictionary<String, ?>) properties));
     }

@@ -2,16 +2,21 @@ package org.consort.internal.osgi;
 
 import java.util.Optional;
 
-/** A service through which a component says what is wrong, or what it waits for. {@code status} asks all of them. */
+/**
+ * A service through which a component reports an error, or what it is waiting for. The {@code status} command queries
+ * all of these services.
+ */
 public interface ComponentStatus {
 
     /**
-     * The property of a component whose PID is a factory PID. {@code status} reports a file without a dash and a name.
+     * The property that marks a component whose PID is a factory PID. The {@code status} command reports a
+     * configuration file of such a component if the file name lacks the suffix {@code -NAME}.
      */
     String FACTORY_CONFIGURATION = "component.configuration=factory";
 
     /**
-     * The property of a component that a container has only once. {@code status} reports a file with a dash and a name.
+     * The property that marks a component of which a container has only one instance. The {@code status} command
+     * reports a configuration file of such a component if the file name has a suffix {@code -NAME}.
      */
     String SINGLE_CONFIGURATION = "component.configuration=single";
 
@@ -19,19 +24,22 @@ public interface ComponentStatus {
     enum Severity {
         /** The node is healthy, but the operator should know. */
         NOTICE,
-        /** It may resolve itself. */
+        /** The component is waiting for something, and the problem may resolve itself. */
         WAITING,
         /** The operator has to act. */
         ERROR
     }
 
     /**
-     * What a component has to say.
+     * A component's status message with its severity.
      *
-     * @param text for the operator; it begins with the component or its file
+     * @param text the message for the operator; it begins with the name of the component or of its file
      */
     record Report(Severity severity, String text) {}
 
-    /** Returns the current report; empty if all is well. Any thread; does not wait for the component. */
+    /**
+     * Returns the current report, or empty if there is nothing to report. May be called from any thread, and does not
+     * wait for the component.
+     */
     Optional<Report> report();
 }

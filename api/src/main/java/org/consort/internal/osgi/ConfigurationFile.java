@@ -13,8 +13,8 @@ import org.osgi.framework.BundleContext;
 record ConfigurationFile(BundleContext context, Path path) {
 
     /**
-     * If the container was copied or moved, its cache still names the old directory. So the watched directories come
-     * first.
+     * Returns the file of a configuration, if it has one. The directories that File Install watches are searched first,
+     * because the cached configuration still names the old directory if the container was copied or moved.
      */
     static Optional<ConfigurationFile> of(BundleContext context, ConfigurationVersion version) {
         String directories = Objects.toString(context.getProperty("felix.fileinstall.dir"), "load");
@@ -28,7 +28,7 @@ record ConfigurationFile(BundleContext context, Path path) {
                 .map(path -> new ConfigurationFile(context, path));
     }
 
-    /** Whether it can be read, and has these settings now. */
+    /** Returns true if the file is readable and currently contains the given settings. */
     boolean yields(Map<String, String> settings) {
         String encoding = Objects.toString(context.getProperty("felix.fileinstall.configEncoding"), "ISO-8859-1");
         try {
@@ -43,7 +43,7 @@ record ConfigurationFile(BundleContext context, Path path) {
         return path.toFile().lastModified();
     }
 
-    /** A write to a full disk leaves such a file. */
+    /** Returns true if the file exists but has no bytes, which is what a write to a full disk leaves behind. */
     boolean isEmpty() {
         return Files.exists(path) && path.toFile().length() == 0;
     }

@@ -14,17 +14,22 @@ import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The text of a {@code .cfg} or {@code .config} file. It is only compared, never used: File Install does not export its
- * parser.
+ * The text of a {@code .cfg} or {@code .config} file, for comparison with the settings in Config Admin. File Install
+ * does not export its parser, so this class only approximates it, and the parsed values are never used as settings.
  */
 final class ConfigurationText {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{([^${}]*?)(?::([-+])([^${}]*))?}");
 
-    /** Type codes, quotes, brackets, escapes and spaces. */
+    /**
+     * Matches the syntax that is ignored when values are compared: type codes, quotes, brackets, escapes and spaces.
+     */
     private static final Pattern SYNTAX = Pattern.compile("^[A-Za-z](?=[\"\\[(])|,(?=[\\s\\])]*$)|[\"\\[\\]()\\\\\\s]");
 
-    /** Variables can refer to each other in a cycle. */
+    /**
+     * The maximum number of substitution passes. The limit is needed because variables can refer to each other in a
+     * cycle.
+     */
     private static final int MAX_DEPTH = 8;
 
     private final Properties values = new Properties();
@@ -35,7 +40,10 @@ final class ConfigurationText {
         values.load(new StringReader(text));
     }
 
-    /** Whether File Install would make these settings of the text, with the current values of its variables. */
+    /**
+     * Returns true if File Install would produce the given settings from this text, with the current values of the
+     * variables.
+     */
     boolean yields(Map<String, String> settings) {
         Map<String, String> own = new TreeMap<>();
         values.forEach((key, value) -> own.put((String) key, substitute((String) value)));

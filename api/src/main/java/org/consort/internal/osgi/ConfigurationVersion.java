@@ -15,8 +15,9 @@ import org.osgi.framework.Constants;
 /**
  * One version of a configuration in Config Admin.
  *
- * @param file where File Install has read it
- * @param settings as text, without the container's own keys. Arrays and collections are comma-separated lists
+ * @param file the file from which File Install has read the configuration, if any
+ * @param settings the settings as strings, without the container's own keys. Arrays and collections are comma-separated
+ *     lists
  */
 public record ConfigurationVersion(String pid, Optional<Path> file, Map<String, String> settings) {
 
@@ -30,7 +31,7 @@ public record ConfigurationVersion(String pid, Optional<Path> file, Map<String, 
         return new ConfigurationVersion(pid, file, Map.copyOf(settings));
     }
 
-    /** The name that the operator knows it by, such as {@code etc/org.consort.node.cfg}. */
+    /** Returns the name of the configuration for messages to the operator, such as {@code etc/org.consort.node.cfg}. */
     String source() {
         return file.map(path -> path.subpath(Math.max(0, path.getNameCount() - 2), path.getNameCount()))
                 .map(Path::toString)

@@ -15,33 +15,38 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The rule for the configurations of the node, its transports and its groups. Thread-safe.
+ * Applies an OSGi configuration to a component, with retries and status reports. The node, its transports and its
+ * groups all use this class, so their configurations follow the same rules. Thread-safe.
  *
  * <ul>
- *   <li>A {@linkplain CachedCopy cached copy} is not used if its file has changed.
- *   <li>A version that can't be applied leaves the last good one running. It is tried again until it works, or another
- *       version replaces it.
- *   <li>The reason is published as a {@link ComponentStatus}. It is never thrown, because Declarative Services would
- *       then drop the component.
+ *   <li>A {@linkplain CachedCopy cached copy} from the previous run is not used if its file has changed.
+ *   <li>If a version of the configuration can't be applied, the last good version stays in effect. The failed version
+ *       is retried until it succeeds, or another version replaces it.
+ *   <li>The reason for a failure is published as a {@link ComponentStatus}. It is never thrown, because Declarative
+ *       Services would then drop the component.
  * </ul>
  */
 public final class ManagedConfiguration implements ComponentStatus, AutoCloseable {
 
     private static final long MAX_RETRY_SECONDS = 8;
 
-    /** What is configured. */
+    /** The component to which the configuration is applied. */
     public interface Target {
         /**
-         * Validates these settings, and then puts them into effect. Calls come one at a time, and may repeat the same
+         * Validates these settings, and then puts them into effect. Calls are never concurrent, and may repeat the same
          * settings.
          *
-         * @return a notice for the operator, which follows the name of the file
-         * @throws PostponedException if it waits for something. Any other exception is reported as an error
+         * @return an optional notice for the operator, which is appended to the name of the file
+         * @throws PostponedException if the target has to wait for something before it can apply the settings. Any
+         *     other exception is reported as an error
          */
         Optional<String> apply(Map<String, String> settings);
     }
 
-    /** A version, and how it related to its file when it arrived. */
+    /**
+     * A received version of the configuration, with the state of its file at that moment: the modification time, and
+     * whether the file contained the same settings.
+     */
     private record Arrival(
             ConfigurationVersion version, Optional<ConfigurationFile> file, long modifiedMillis, boolean wasInFile) {}
 
@@ -63,10 +68,10 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     private volatile Optional<Report> report;
 
     /**
-     * Publishes the status. Nothing is applied before {@link #apply}.
+     * Creates an instance and registers it as a status service. Nothing is applied until {@link #apply} is called.
      *
-     * @param properties those with which the component was activated
-     * @param log gets each report that differs from the previous one
+     * @param properties the properties with which the component was activated
+     * @param log receives each report that differs from the previous report
      */
     public ManagedConfiguration(
             BundleContext context, Map<String, Object> properties, Target target, Consumer<Report> log) {
@@ -125,26 +130,32 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         }
     }
 
-    /** Whether a restart would find the latest version: its file has it, or there is no file. */
+    /**
+     * Returns true if the latest version would survive a restart, because its file contains the same settings or
+     * because it has no file.
+     */
     public boolean isInFile() {
         Arrival last = latest;
         return last.file.map(file -> file.yields(last.version.settings())).orElse(true);
     }
 
-    /** Whether the latest version has a file, and that has no bytes. */
+    /** Returns true if the latest version has a file, and that file is empty (zero bytes). */
     public boolean isFileEmpty() {
         return latest.file.filter(ConfigurationFile::isEmpty).isPresent();
     }
 
     /**
-     * Whether the latest version is due to a change of its file, and not to a client of Config Admin. Only the target
-     * may call this.
+     * Returns true if the latest version resulted from a change of its file, and not from a client of Config Admin.
+     * Only the target may call this method.
      */
     public boolean isFromFile() {
         return isFromFile;
     }
 
-    /** How often {@link #update} was called, also with the same settings. Only the target may call this. */
+    /**
+     * Returns the number of calls of {@link #update}, including calls with unchanged settings. Only the target may call
+     * this method.
+     */
     public long updates() {
         return updates;
     }
@@ -171,7 +182,10 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         }
     }
 
-    /** The message of an expected failure. Any other is a bug of a module, and keeps its type. */
+    /**
+     * Returns the text to report for a failure. The class name is removed from expected exception types. Any other
+     * exception indicates a bug in a module, so its class name is kept.
+     */
     private static String reason(Throwable failure) {
         return failure.toString()
                 .replaceFirst("^(java\\.\\w+\\.(IllegalArgument|IllegalState|UncheckedIO|IO)Exception: )+", "");
@@ -206,13 +220,14 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
 
     @Override
     public Optional<Report> report() {
-        // File Install only logs that it rejects a file.
+        // Report a changed file that has not been applied, because File Install only writes a log message when it
+        // rejects a file.
         return report.filter(own -> own.severity() != Severity.NOTICE).isEmpty() && latest.wasInFile && !isInFile()
                 ? latest.file.map(file -> waiting(file.unread()))
                 : report;
     }
 
-    /** Withdraws the status. When this returns, the target is no longer called. */
+    /** Unregisters the status service. After this method returns, the target is no longer called. */
     @Override
     public void close() {
         retries.shutdown();

@@ -3,11 +3,11 @@ package org.consort.internal.osgi;
 import org.consort.Group;
 
 /**
- * The service through which Consort's own components find a group, from the moment that the node tries to join it. It
- * has the properties of the {@link Group} service. That service appears only after the join, and an application's
- * component can delay its events.
+ * The OSGi service through which Consort's own components find a group as soon as the node starts to join it. It has
+ * the same properties as the {@link Group} service. The {@code Group} service is unsuitable for this purpose, because
+ * it is registered only after the join, and an application's component can delay its service events.
  *
- * <p>The events of this service come on the thread that applies the configuration. So a listener must neither wait, nor
- * run an application's code.
+ * <p>The events of this service are delivered on the thread that applies the configuration. A service listener must
+ * therefore neither block nor run application code.
  */
 public record OpenGroup(Group group) {}

@@ -22,13 +22,18 @@ public final class StaleWiring {
 
     private StaleWiring() {}
 
-    /** Says which bundles need a refresh, and how to get it; empty if none does. Does not wait for a refresh. */
+    /**
+     * Returns a message that lists the bundles that need a refresh and the command to run, or empty if no bundle needs
+     * a refresh. Does not wait for a refresh that is in progress.
+     */
     public static Optional<String> find(BundleContext context) {
         Set<String> replaced = new TreeSet<>();
         Set<String> stale = new TreeSet<>();
-        // The shell's command fails without IDs, and does not know those of uninstalled bundles.
+        // The bundle IDs for the shell's refresh command. The command fails without IDs, and does not accept the IDs of
+        // uninstalled bundles.
         Set<Long> ids = new TreeSet<>();
-        // Not FrameworkWiring.getRemovalPendingBundles: it waits for a refresh, which may be waiting for the caller.
+        // Do not use FrameworkWiring.getRemovalPendingBundles here. It waits for a running refresh, which may itself be
+        // waiting for the caller.
         for (Bundle bundle : context.getBundles()) {
             for (BundleWire wire : requiredWires(bundle)) {
                 Bundle provider = wire.getProvider().getBundle();
@@ -50,7 +55,7 @@ public final class StaleWiring {
 
     private static List<BundleWire> requiredWires(Bundle bundle) {
         BundleWiring wiring = bundle.adapt(BundleWiring.class);
-        // A wiring that has just gone out of use has no wires.
+        // getRequiredWires returns null for a wiring that has just gone out of use.
         return wiring == null ? List.of() : Objects.requireNonNullElse(wiring.getRequiredWires(null), List.of());
     }
 

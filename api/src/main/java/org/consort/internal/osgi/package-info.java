@@ -1,5 +1,6 @@
 /**
- * What Consort's own OSGi components share. It is not part of the API or the SPI, and a plain JVM never loads it.
+ * Helpers that Consort's own OSGi components share. This package is not part of the API or the SPI, and a plain JVM
+ * never loads it.
  *
  * <p>Read {@link org.consort.internal.osgi.ManagedConfiguration} first.
  *

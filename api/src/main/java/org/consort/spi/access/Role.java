@@ -5,21 +5,24 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What the client with a token may do. Each role includes those before it. */
+/**
+ * The access rights of a client that authenticates with a token. Each role includes the rights of the roles that are
+ * declared before it.
+ */
 public enum Role {
-    /** Sees metrics, health, and the state of groups, but no data. */
+    /** May read metrics, health, and the status of groups, but no data. */
     READ,
-    /** Reads and changes the data of groups. */
+    /** May also read and change the data of groups. */
     WRITE,
-    /** Changes groups themselves, and has members run commands. */
+    /** May also change the groups themselves, and run commands on members. */
     OPERATE;
 
-    /** Whether this role may do everything that the other one may. */
+    /** Returns true if this role has all the rights of the other role. */
     public boolean includes(Role other) {
         return compareTo(other) >= 0;
     }
 
-    /** The name in files and for servlets. */
+    /** Returns the lower-case name of the role, as used in token files and by servlets. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -14,9 +14,9 @@ public record AtomicOperation(Kind kind, long region, long offset, PrimitiveType
 
     /** The operation to apply to the current value. */
     public enum Kind {
-        /** Sets the operand. */
+        /** Replaces the number with the operand. */
         EXCHANGE,
-        /** Sets the operand if the current number is the expected one, bit for bit. */
+        /** Replaces the number with the operand if the number equals the expected value, bit for bit. */
         EXCHANGE_IF,
         /** Adds the operand. */
         ADD,

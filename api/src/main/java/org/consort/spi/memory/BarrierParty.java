@@ -6,21 +6,24 @@ import org.consort.Outcome;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One caller of barriers, such as a session. It remembers the last departure of a member that was reported to it.
- * Thread-safe.
+ * Represents one user of barriers, such as a session. It records the last departure of a member that was reported to
+ * this user, so that the same departure is not reported twice. Thread-safe.
  */
 public final class BarrierParty {
 
     private volatile @Nullable MemberId acknowledged;
 
-    /** The caller is about to be told that this member, the latest to do so, has left the view. */
+    /**
+     * Records the member that has most recently left the view, when its departure is about to be reported to the
+     * caller.
+     */
     public void acknowledge(MemberId departed) {
         acknowledged = departed;
     }
 
     /**
-     * Completes the caller's future. If the caller has given up, and so misses a rejection, the acknowledgment is
-     * withdrawn.
+     * Completes the caller's future. If the outcome is a rejection, but the caller has already stopped waiting and so
+     * does not see it, the recorded departure is cleared, so that it is reported again.
      */
     public <T> void reply(CompletableFuture<Outcome<T>> future, Outcome<T> outcome) {
         if (!future.complete(outcome) && outcome instanceof Outcome.Rejected) {
@@ -28,7 +31,7 @@ public final class BarrierParty {
         }
     }
 
-    /** Whether this is the departure that the caller was told of last. */
+    /** Returns true if the departure of this member is the last departure that was reported to the caller. */
     public boolean hasAcknowledged(MemberId departed) {
         return departed.equals(acknowledged);
     }

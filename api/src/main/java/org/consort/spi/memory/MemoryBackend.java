@@ -6,8 +6,8 @@ import org.consort.NotExecutedException;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The operations that a session needs. Every {@link org.consort.memory.Memory} also implements this interface.
- * Thread-safe.
+ * The low-level operations of the shared memory model on which a {@code Session} is built. Every
+ * {@link org.consort.memory.Memory} also implements this interface. Thread-safe.
  */
 @ProviderType
 public interface MemoryBackend {

@@ -18,17 +18,24 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface RegionView {
 
     /**
-     * The stamp of bytes that are no longer valid: the region was dropped, or this member has adopted another state.
+     * The stamp of a view that is no longer valid, because the region was dropped or this member has adopted another
+     * state.
      */
     long ENDED = -1;
 
-    /** Identifies the region, even if another one gets the same name later: the index of the entry that created it. */
+    /**
+     * Returns the region's ID, which is the index of the entry that created the region. A later region with the same
+     * name has a different ID.
+     */
     long id();
 
     /** The size of the region, in bytes. */
     long sizeBytes();
 
-    /** Begins a read. The stamp is even if there are only complete entries, and odd while one is being written. */
+    /**
+     * Begins a read, and returns the stamp to pass to {@code validate}. The stamp is odd while an entry is being
+     * written, and even otherwise.
+     */
     long stamp();
 
     /**

@@ -16,7 +16,7 @@ public interface ReleasedWrites {
         APPLIED,
         /** The entry has had no effect and never will. The session keeps its writes. */
         RETURNED,
-        /** The entry may be in the log, or may still get there. The session does not publish it again. */
+        /** The entry may be in the log, or may still be added to it. The session does not publish the writes again. */
         UNKNOWN
     }
 

@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  * else cancels or completes that future.
  *
  * <p>When a bundle stops, the node fails the futures of the bundle's waiting calls with an
- * {@link org.consort.OutcomeUnknownException}. Calls of methods without this annotation run to their end. Put the
+ * {@link org.consort.OutcomeUnknownException}. Calls of methods without this annotation run to completion. Put the
  * annotation on the method of the API's interface.
  */
 @Documented

@@ -5,11 +5,17 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A log entry or a message. Borrowed for the call: the same object is used for all entries. */
+/**
+ * A log entry, or a message outside the log, as it is passed to a state machine. The object is valid only during the
+ * call, because the host reuses the same object for all entries.
+ */
 @ProviderType
 public interface Entry {
 
-    /** Index in the log; for a message outside the log, the last index delivered. */
+    /**
+     * Returns the entry's index in the log. For a message outside the log, returns the index of the last delivered
+     * entry.
+     */
     long index();
 
     /** The epoch that ordered it. */
@@ -21,7 +27,7 @@ public interface Entry {
     /** The sender's ordinal in the group. */
     int ordinal();
 
-    /** True at the member that submitted it. */
+    /** Returns true if this member submitted the entry. */
     boolean isLocal();
 
     /** The memory that contains the payload. Retain it to keep the payload without copying. */

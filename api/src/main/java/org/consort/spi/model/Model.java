@@ -13,20 +13,20 @@ import org.consort.VersionLevel;
  * possible.
  *
  * <p>Users' registrations stay in effect: each new machine applies them from the first entry that this node has not
- * reported yet. Requests never wait while no machine is in the group. Submissions then fail with
+ * reported yet. While the node has no machine in the group, requests do not wait, and submissions fail with
  * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
  *
  * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state
- * that the old one has saved, and gets none of its objects. If the type of the API is an interface, users keep the
- * objects that they have. The host repeats their registrations with the new version's API, if they were made by methods
- * that return a {@link org.consort.Registration}. The object that users hold also implements the other public
- * interfaces of the API object that come from the same bundle as {@link ModelFactory#type}.
+ * that the old one has saved, and receives none of the old machine's objects. If the type of the API is an interface,
+ * users keep the objects that they have. The host repeats their registrations with the new version's API, if they were
+ * made by methods that return a {@link org.consort.Registration}. The object that users hold also implements the other
+ * public interfaces of the API object that come from the same bundle as {@link ModelFactory#type}.
  */
 public interface Model {
 
     /**
-     * The object that users get from {@link org.consort.Group#get}. It must always be the same, from before the first
-     * machine is created until after the last has stopped. Any thread.
+     * Returns the object that users get from {@link org.consort.Group#get}. It must always be the same object, from
+     * before the first machine is created until after the last machine has stopped. May be called from any thread.
      */
     Object api();
 
@@ -60,7 +60,10 @@ public interface Model {
         return Map.of();
     }
 
-    /** The failure of a request that was made before this node has joined the group for the first time. */
+    /**
+     * Returns the failure to report for a request that was made before this node has joined the group for the first
+     * time.
+     */
     static <T> Outcome.NotExecuted<T> notJoined(Group group) {
         if (group.state() == Group.State.ACTIVE
                 && group.status().versions().stream().anyMatch(each -> each.level() == VersionLevel.NONE)) {

@@ -29,21 +29,22 @@ public interface ModelFactory {
     }
 
     /**
-     * The minor number of the first {@link #wire} version that can apply this entry. While the group's version level is
-     * lower, the host refuses to submit the entry, and never passes it to {@link StateMachine#apply}. Older versions
-     * must reject it without changing their state. Any thread; the result must depend only on the bytes.
+     * Returns the minor number of the first {@link #wire} version that can apply this entry. While the group's version
+     * level is lower, the host refuses to submit the entry, and never passes it to {@link StateMachine#apply}. Older
+     * versions must reject it without changing their state. May be called from any thread. The result must depend only
+     * on the payload.
      *
      * @param payload read-only, big-endian, and starting at index 0. It may be malformed: then return 0, or throw
-     *     {@link org.consort.spi.MalformedException}, which means the same
+     *     {@link org.consort.spi.MalformedException}, which is treated like 0
      */
     default int requiredLevel(ByteBuffer payload) {
         return 0;
     }
 
     /**
-     * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which throws the
-     * exceptions of this method, or when the model is installed later. A container also calls it to check changed
-     * settings, and drops the result. So it must start nothing.
+     * Creates the model of one group at this node. Called once during {@link org.consort.Node#join}, which propagates
+     * the exceptions of this method, or when the model is installed later. A container also calls it to check changed
+     * settings, and discards the result, so this method must not start anything.
      *
      * @param settings the model's own settings, without the prefix {@code NAME.}
      * @param group the API object of the group; must not be called yet

@@ -15,11 +15,11 @@ import org.consort.spi.protocol.Tally;
  * a random source, own a thread, or take a lock that others hold for long. If it needs the time, the time must be part
  * of an entry.
  *
- * <p>Methods are called on the group's thread, except where they say otherwise. That is not always the same Java
- * thread: it changes with the transport, and a timer thread ends a member whose transport is gone. But the calls never
- * overlap, and each happens before the next. An exception from {@link #apply} is a bug of the model. The member then
- * stops serving the group and reports it, because its state can no longer be trusted. If the log is in memory, it still
- * takes a {@link #snapshot}, which an operator may restore.
+ * <p>Methods are called on the group's thread, unless their documentation states otherwise. The group's thread is not
+ * always the same Java thread: it changes with the transport, and a timer thread stops a member whose transport has
+ * been removed. But the calls never overlap, and each happens before the next. An exception from {@link #apply} is a
+ * bug of the model. The member then stops serving the group and reports the failure, because its state can no longer be
+ * trusted. If the log is in memory, the member still takes a {@link #snapshot}, which an operator may restore.
  */
 public interface StateMachine {
 
@@ -41,9 +41,9 @@ public interface StateMachine {
     default void receive(Entry entry) {}
 
     /**
-     * Applies a view, which is the next entry of the log. The first call on the group's thread is always this one, with
-     * the view in which the machine starts. Only {@link #restore}, {@link #takeOver} and {@link #levelChanged} can come
-     * earlier. This member may not be in that first view yet.
+     * Applies a view, which is the next entry of the log. The first call on the group's thread is always a call of this
+     * method, with the view in which the machine starts. Only {@link #restore}, {@link #takeOver} and
+     * {@link #levelChanged} can come earlier. This member may not be in that first view yet.
      */
     void viewChanged(View view);
 
@@ -51,7 +51,7 @@ public interface StateMachine {
      * Sets the group's {@linkplain org.consort.VersionLevel version level} for this model. Called before the first
      * view, and at the position of the log where the level is raised. The machine must apply entries and write
      * snapshots exactly as the version with this minor number does, because other members may run that version. The
-     * host stores the level, and may repeat the call with the same one.
+     * host stores the level, and may repeat the call with the same level.
      */
     default void levelChanged(int level) {}
 
@@ -81,17 +81,17 @@ public interface StateMachine {
     void restore(InputStream in) throws IOException;
 
     /**
-     * False if this replica lacks a part of the state that other members may have. If its node rejoins, it then
-     * receives the whole state, and not only the entries that it has missed.
+     * Returns false if this replica lacks a part of the state that other members may have. If the node of such a
+     * replica rejoins, it receives the whole state, and not only the entries that it has missed.
      */
     default boolean isComplete() {
         return true;
     }
 
     /**
-     * Whether the machine of the next incarnation can {@linkplain #takeOver take over} this machine's state. A node
-     * that rejoins with its own state otherwise writes and restores a snapshot, which takes time in proportion to the
-     * state's size.
+     * Returns true if the machine of the next incarnation can {@linkplain #takeOver take over} this machine's state. A
+     * node that rejoins with its own state otherwise writes and restores a snapshot, which takes time in proportion to
+     * the state's size.
      *
      * <p>If this is true, a snapshot must stay valid after {@link #stop}. The host may write it much later, or never.
      */
@@ -112,9 +112,10 @@ public interface StateMachine {
     }
 
     /**
-     * An update of the model's bundle is about to replace this machine, and the machine's earlier submissions are in
-     * the log. From now on the host accepts only {@link StateMachineContext#submitUntilOrdered} from it, and waits for
-     * up to two seconds while the machine {@link #isAwaited}. Called at most once, on the group's thread.
+     * Called when an update of the model's bundle is about to replace this machine, after the machine's earlier
+     * submissions are in the log. From now on, the host accepts only {@link StateMachineContext#submitUntilOrdered}
+     * from this machine, and delays the update for up to two seconds while {@link #isAwaited} returns true. Called at
+     * most once, on the group's thread.
      */
     default void prepareToUpdate() {}
 
@@ -129,7 +130,7 @@ public interface StateMachine {
     /**
      * Prepares a graceful leave, for example by writing a checkpoint to the log. Called at most once, on any thread,
      * after the application has {@linkplain org.consort.Group#delayLeave ended its work}. The group works as usual
-     * until the result is complete, but the node waits no longer than {@code leave.checkpoint.ms}. A crash or an
+     * until the returned future completes, but the node waits no longer than {@code leave.checkpoint.ms}. A crash or an
      * exclusion does not wait.
      *
      * @return a future that completes when the member may leave; {@link #stop} must complete it too. If it fails, the

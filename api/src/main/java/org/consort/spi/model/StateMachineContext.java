@@ -13,7 +13,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * The services that the host offers to a model's state machine during one incarnation of the member. All methods may be
  * called from any thread, and none blocks. After the end of the incarnation, submissions are rejected, and answers,
- * timers and tasks for the group's thread are dropped. Work and callbacks still run.
+ * timers and tasks for the group's thread are dropped. Tasks for worker threads and for the callback thread still run.
  */
 @ProviderType
 public interface StateMachineContext {
@@ -32,29 +32,28 @@ public interface StateMachineContext {
     CompletableFuture<Outcome<ByteBuffer>> submit(ByteBuffer payload, Delivery level);
 
     /**
-     * Submits an entry that nobody waits for, such as the release of a lock. The host tries again until the entry is in
-     * the log or the incarnation has ended, even across an update of the model's bundle. Later submissions may overtake
-     * it.
+     * Submits an entry that nobody waits for, such as the release of a lock. The host retries until the entry is in the
+     * log or the incarnation has ended, even across an update of the model's bundle. Later submissions may overtake it.
      *
      * @param payload copied before the call returns
      */
     void submitUntilOrdered(ByteBuffer payload);
 
     /**
-     * The index up to which this member has applied the log, for all models. Call it only in
+     * Returns the index up to which this member has applied the log, for all models. Call it only in
      * {@link StateMachine#viewChanged}.
      */
     long appliedIndex();
 
     /**
-     * This node's monotonic clock, like {@link System#nanoTime}. It must not affect the replicated state directly: put
-     * it into an entry.
+     * Returns the value of this node's monotonic clock, like {@link System#nanoTime}. The value must not affect the
+     * replicated state directly; to use it, submit it in a log entry.
      */
     long nanoTime();
 
     /**
-     * This node's wall clock, in milliseconds since 1970. It must not affect the replicated state directly: put it into
-     * an entry.
+     * Returns the value of this node's wall clock, in milliseconds since 1970. The value must not affect the replicated
+     * state directly; to use it, submit it in a log entry.
      */
     long wallClockMillis();
 
@@ -64,8 +63,8 @@ public interface StateMachineContext {
      * the outcomes. While the machine is being replaced by an update, the request fails with
      * {@link Outcome.Reason#BUSY}.
      *
-     * @param then called once: on the group's thread if the outcome is done; for a failure on the callback thread, or
-     *     at once on the calling thread
+     * @param then called exactly once. A success is reported on the group's thread. A failure is reported on the
+     *     callback thread, or immediately on the calling thread
      */
     void readPoint(Consumer<Outcome<Receipt>> then);
 
@@ -77,7 +76,7 @@ public interface StateMachineContext {
      *
      * @param voteId index of the entry that opened the vote
      * @param answer at most {@link org.consort.spi.protocol.Tally#ANSWER_LIMIT} bytes, copied. A member that has no
-     *     answer must abstain with an empty one, so that the tally need not wait for it
+     *     answer must abstain with an empty answer, so that the tally need not wait for it
      */
     void answer(long voteId, ByteBuffer answer);
 
@@ -91,7 +90,10 @@ public interface StateMachineContext {
      */
     boolean callback(Runnable task);
 
-    /** Runs a task that completes a caller's future: on the callback thread, or at once if that has ended. */
+    /**
+     * Runs a task that completes a caller's future. The task runs on the callback thread or, if the callback thread has
+     * ended, immediately on the calling thread.
+     */
     default void complete(Runnable task) {
         if (!callback(task)) {
             task.run();
@@ -105,8 +107,9 @@ public interface StateMachineContext {
     <T> CompletableFuture<T> future();
 
     /**
-     * Whether this node's setting {@code security.operators} allows a member to change what the group runs. The setting
-     * is local, so the answer must not affect the replicated state directly: submit it as this member's vote.
+     * Returns true if this node's setting {@code security.operators} allows a member to change what the group runs. The
+     * setting is local, so the result must not affect the replicated state directly; submit it as this member's answer
+     * to a vote instead.
      */
     default boolean isOperator(String member) {
         return group().spi().isOperator(member);
@@ -122,10 +125,10 @@ public interface StateMachineContext {
     void callAfter(long delayNanos, long token);
 
     /**
-     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may do this
-     * to itself at any time: it leaves at once, and waits longer each time before it rejoins. To remove another member,
-     * the machines of all members must call this at the same position of the log. That member leaves when it gets
-     * there, and is treated as failed if it does not.
+     * Makes a member leave the group and rejoin under a new incarnation, with the group's state. A member may eject
+     * itself at any time. It then leaves immediately, and the delay before it rejoins grows with each ejection. To
+     * remove another member, the machines of all members must call this at the same position of the log. The ejected
+     * member leaves when it reaches that position, and is treated as failed if it does not leave.
      *
      * <p>The last member of a view is not ejected, because no other member has the state. {@link Group#stateDetail}
      * reports this.
@@ -136,9 +139,10 @@ public interface StateMachineContext {
     boolean eject(MemberId member, String why);
 
     /**
-     * Reports a condition of this model at this node. It is in {@link Group#status} when the call returns, so a
-     * condition that is raised in the first {@link StateMachine#viewChanged} is there before the node is active. Of
-     * many conditions of one kind, the status has the first three, and a fourth that counts the others.
+     * Reports a condition of this model at this node. The condition is visible in {@link Group#status} when the call
+     * returns, so a condition that is raised in the first {@link StateMachine#viewChanged} is visible before the node
+     * is active. If there are many conditions of one kind, the status shows the first three, and a fourth condition
+     * that gives the number of the remaining ones.
      *
      * <p>The condition lasts until it is {@linkplain #clear cleared}, or until this state machine ends with its
      * incarnation or with an update of the model's bundle. The next state machine has to raise it again. The host logs
@@ -164,10 +168,10 @@ public interface StateMachineContext {
 
     /**
      * Logs an exception that the model has handled, with its stack trace. Use it for an exception from the
-     * application's code that leaves no lasting {@linkplain #raise condition}. The host logs at most ten of them in ten
-     * seconds for each model, and counts the others.
+     * application's code that leaves no lasting {@linkplain #raise condition}. The host logs at most ten such
+     * exceptions in ten seconds for each model, and only counts the rest.
      *
-     * @param what names the code that has failed, and says what the model did about it
+     * @param what names the code that has failed, and describes what the model did about it
      */
     void logFailure(String what, Throwable cause);
 }

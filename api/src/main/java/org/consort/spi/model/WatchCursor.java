@@ -23,7 +23,10 @@ public final class WatchCursor {
 
     private final AtomicLong own;
 
-    /** Shared by many watches, so that writes that don't touch them cost nothing. */
+    /**
+     * A position that the cursor advances with. Many watches share it, so that a write that affects none of them does
+     * not have to update each cursor.
+     */
     private volatile AtomicLong followed;
 
     private WatchCursor(long position) {
@@ -46,7 +49,10 @@ public final class WatchCursor {
         own.set(position);
     }
 
-    /** Makes the cursor advance with a position that several watches share. It stops following the previous one. */
+    /**
+     * Makes the cursor advance with a position that several watches share. The cursor stops following the previous
+     * shared position.
+     */
     public void follow(AtomicLong shared) {
         own.set(position());
         followed = shared;

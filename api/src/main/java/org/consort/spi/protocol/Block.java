@@ -5,13 +5,13 @@ import org.consort.Delivery;
 import org.consort.spi.Slab;
 
 /**
- * The unit that protocols order: consecutive entries of one member at one level, submitted together. Only the host
- * interprets the bytes.
+ * The unit that protocols order: a batch of consecutive entries that one member has submitted with the same delivery
+ * level. Only the host interprets the bytes.
  *
  * @param origin ordinal of the member that submitted it
  * @param level the delivery guarantee
  * @param entries number of log entries in the block, at least 1
- * @param slab the memory that contains the bytes; borrowed unless a method says otherwise
+ * @param slab the memory that contains the bytes; borrowed unless the documentation of a method states otherwise
  * @param offset offset of the bytes in the slab
  * @param length number of bytes, at most {@link #LIMIT_BYTES}
  */

@@ -14,15 +14,16 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface BypassContext extends ProtocolContext {
 
     /**
-     * Withdraws {@link #recordExclusion} for a member that has learned of every decision that this one has agreed to. A
-     * new view or epoch has the same effect, so only a protocol that takes decisions within a view needs this.
+     * Cancels an earlier {@link #recordExclusion} for a member that has now learned of every decision that this member
+     * has agreed to. A new view or epoch has the same effect, so only a protocol that makes decisions within a view
+     * needs to call this method.
      */
     void includes(MemberId member);
 
     /**
      * Reports that the protocol has reorganized itself within the view, and now orders blocks without these members.
-     * They stay in the view, and deliver the same blocks later. Collections of {@linkplain VotingProtocol#vote votes}
-     * may be lost, as in a view change.
+     * The bypassed members stay in the view, and deliver the same blocks later. Answers that were being collected for
+     * {@linkplain VotingProtocol#vote votes} may be lost, as in a view change.
      *
      * @param members empty if all members take part
      */

@@ -4,24 +4,25 @@ import java.io.IOException;
 import org.consort.Provisional;
 
 /**
- * An adapter for an existing engine, which has to load before it can start. Its factory is not
- * {@linkplain ProtocolFactory#isDeterministic deterministic}. The engine's threads use the {@link EngineContext}.
+ * A protocol that adapts an existing consensus engine, which has to be loaded before the protocol can start. Its
+ * factory is not {@linkplain ProtocolFactory#isDeterministic deterministic}. The engine's threads use the
+ * {@link EngineContext}.
  */
 @Provisional
 public interface EngineProtocol extends Protocol {
 
     /**
-     * Does the work that is slow or may fail before the group depends on this protocol, such as loading an engine or
-     * checking a disk. Only called if the protocol is not {@linkplain ProtocolFactory#isDeterministic deterministic}:
-     * before a member agrees to switch to it, and before a joiner asks to be admitted. The host repeats the call until
-     * it returns true, for at most 20 seconds.
+     * Performs work that is slow or may fail, such as loading an engine or checking a disk, before the group starts to
+     * depend on this protocol. Only called if the protocol is not {@linkplain ProtocolFactory#isDeterministic
+     * deterministic}: before a member agrees to switch to it, and before a joiner asks to be admitted. The host repeats
+     * the call until it returns true, for at most 20 seconds.
      *
      * <p>A prepared instance may be closed without being started. An instance may also be started without this call,
      * for example at a bootstrap node.
      *
      * @return false while another thread does the work; call {@link EngineContext#wakeUp} when it has finished
-     * @throws IOException if this node can't run the protocol. The switch or the join is refused with the message, and
-     *     the group continues
+     * @throws IOException if this node can't run the protocol. The switch or the join is refused with the exception's
+     *     message, and the group continues
      */
     boolean prepare() throws IOException;
 }

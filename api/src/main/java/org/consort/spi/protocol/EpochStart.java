@@ -5,7 +5,10 @@ import java.util.Objects;
 import org.consort.Provisional;
 import org.consort.View;
 
-/** The state in which an epoch begins. It comes from the previous epoch or from a state transfer. */
+/**
+ * The initial state with which the host starts a protocol instance for an epoch. The state is taken from the previous
+ * epoch or from a state transfer.
+ */
 public final class EpochStart {
 
     private final long epoch;
@@ -46,25 +49,27 @@ public final class EpochStart {
     }
 
     /**
-     * Index of the next entry, greater than the view's. For a joiner it is the index right after its view. Members that
-     * begin an epoch together continue after the entry that ended the last one, or begin with view 1. A member that
-     * continues alone because an operator forced it begins right after its view.
+     * Returns the index of the next entry, which is greater than the view's index. For a joiner, it is the index right
+     * after the joiner's view. Members that begin an epoch together either continue after the entry that ended the
+     * previous epoch, or begin with view 1. A member that continues alone because an operator forced it begins right
+     * after its view.
      */
     public long nextIndex() {
         return nextIndex;
     }
 
     /**
-     * This member's blocks that an earlier epoch did not deliver, oldest first. The protocol retains what it needs
-     * during the call, and orders these blocks before anything that is submitted later. Best-effort blocks among them
-     * have already been delivered here.
+     * Returns this member's blocks that an earlier epoch did not deliver, oldest first. The protocol must retain the
+     * blocks that it needs before its start method returns, and must order these blocks before anything that is
+     * submitted later. Best-effort blocks among them have already been delivered here.
      */
     public List<Block> pending() {
         return pending;
     }
 
     /**
-     * True if this member joins an epoch that others have begun; false if all members of the view begin it together.
+     * Returns true if this member joins an epoch that other members have already begun, and false if all members of the
+     * view begin the epoch together.
      */
     public boolean joins() {
         return joins;

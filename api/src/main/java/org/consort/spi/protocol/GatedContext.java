@@ -12,9 +12,10 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 
 /**
- * A context that forwards a protocol's calls until it is shut. A protocol that was stopped continues to send frames, so
- * that others can recover missing blocks, but delivers nothing. A helper for authors of protocols; its use is optional.
- * A method of an optional interface throws {@link IllegalStateException} if the wrapped context lacks that interface.
+ * A wrapper around a protocol's context that forwards the protocol's calls, but suppresses deliveries and other events
+ * once it is shut. A stopped protocol can thus keep sending frames, so that other members can recover missing blocks,
+ * without delivering anything. This is an optional helper for authors of protocols. A method of an optional interface
+ * throws {@link IllegalStateException} if the wrapped context does not implement that interface.
  */
 @Provisional
 public final class GatedContext implements VotingContext, BypassContext, EngineContext {
@@ -30,13 +31,13 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
         this(context, block -> {});
     }
 
-    /** The same, and tells an observer of each block that it delivers. */
+    /** Wraps a context, and also passes each delivered block to an observer. The wrapper starts open. */
     public GatedContext(ProtocolContext context, Consumer<Block> delivered) {
         this.context = context;
         this.delivered = delivered;
     }
 
-    /** True if nothing is delivered any more. */
+    /** Returns true if this context has been shut, so that it no longer forwards deliveries. */
     public boolean isShut() {
         return shut;
     }
@@ -46,7 +47,10 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
         shut = true;
     }
 
-    /** True if this member is out of the group. The protocol must then do nothing more, and should not send. */
+    /**
+     * Returns true if this member is no longer in the group. The protocol must then do nothing more, and should not
+     * send frames.
+     */
     public boolean isOut() {
         return out;
     }
@@ -58,7 +62,8 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     }
 
     /**
-     * The wrapped context of a {@link DurableProtocol}. Its calls are not gated.
+     * Returns the wrapped context of a {@link DurableProtocol}. Calls on the returned context are not suppressed when
+     * this wrapper is shut.
      *
      * @throws IllegalStateException if the host provides no disk
      */
@@ -91,7 +96,10 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
         }
     }
 
-    /** False if this context is shut: a protocol that was stopped continues silently and releases what it holds. */
+    /**
+     * Returns true if the epoch is over, but false once this context is shut. A stopped protocol can then keep
+     * processing its entries, without delivering them, and release the slabs that it holds.
+     */
     @Override
     public boolean isOver() {
         return !shut && context.isOver();
@@ -114,7 +122,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
         }
     }
 
-    /** Forwards the reason, unless it is the same as the last one. */
+    /** Forwards the reason for a stall, unless it is the same as the previous reason. */
     @Override
     public void stalled(String now) {
         if (!shut && !why.equals(now)) {

@@ -11,9 +11,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 
 /**
- * The wire format of members: {@code ordinal 4 | id | addresses | properties}. An id is {@code name | incarnation 8}.
- * Addresses and properties are {@code count 4 | { name | value }}. A text is its length, 4 bytes, and its bytes in
- * UTF-8.
+ * Encodes and decodes members. In the wire format, numbers are sizes in bytes, and a member is {@code ordinal 4 | id |
+ * addresses | properties}. An id is {@code name | incarnation 8}. Addresses and properties are {@code count 4 | { name
+ * | value }}. A string is a 4-byte length, followed by its bytes in UTF-8.
  */
 @Provisional
 public final class MemberCodec {
@@ -23,7 +23,7 @@ public final class MemberCodec {
 
     private MemberCodec() {}
 
-    /** Appends a list of members, which begins with their number in 4 bytes. */
+    /** Appends a list of members, preceded by a 4-byte count. */
     public static void write(Frame frame, List<Member> members) {
         frame.putInt(members.size());
         for (Member member : members) {
@@ -32,9 +32,9 @@ public final class MemberCodec {
     }
 
     /**
-     * Reads a list of members, which begins with their number.
+     * Reads a list of members that is preceded by a count.
      *
-     * @throws MalformedException if there are more than the limit, or one is invalid
+     * @throws MalformedException if there are more members than the limit, or a member is invalid
      */
     public static List<Member> readAll(ByteReader in, int limit) {
         int count = in.count(limit, MIN_BYTES);

@@ -11,11 +11,13 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
 /**
- * The state machine of one member for one group and epoch. Together the machines of a group guarantee:
+ * An ordering protocol, such as the ring or Raft. Each instance is the state machine of one member for one group and
+ * epoch. Together, the instances of a group guarantee:
  *
  * <ul>
  *   <li>one gap-free total order of atomic blocks and views, with consecutive indexes;
- *   <li>each origin's blocks in the order in which it submitted them; none twice, and none that was not submitted;
+ *   <li>FIFO order and integrity: each member's blocks are delivered in the order in which it submitted them, no block
+ *       is delivered twice, and only submitted blocks are delivered;
  *   <li>uniformity: if any member delivers an atomic block, every member of the next view delivers it before that view;
  *   <li>same view: a block is delivered in the same view at every member that delivers it;
  *   <li>liveness: while a set of members that the policy accepts can communicate, submissions are delivered.
@@ -23,17 +25,17 @@ import org.consort.spi.Slab;
  *
  * <p>A protocol has no thread, clock, timer, lock, socket, logger or random source. It gets the time as an argument,
  * acts only through the {@link ProtocolContext}, and reports its next deadline. The same class therefore runs in the
- * simulator and in production. Every method is called on the group's thread. Frames from others are not trusted: for an
- * invalid one the protocol throws {@link MalformedException}, and its state must not change.
+ * simulator and in production. Every method is called on the group's thread. Frames from other members are not trusted:
+ * for an invalid frame, the protocol throws {@link MalformedException}, and its state must not change.
  *
- * <p>An adapter for an existing engine may have threads, clocks and files, if its factory says that it is not
+ * <p>An adapter for an existing engine may have threads, clocks and files, if its factory declares that it is not
  * {@linkplain ProtocolFactory#isDeterministic deterministic}. The other rules still apply, and no method may wait for
  * the engine.
  *
- * <p>The host detects failures. It tells the protocol which members to suspect; the protocol must not suspect a member
- * because it is silent.
+ * <p>The host detects failures. It notifies the protocol of suspected members; the protocol must not suspect a member
+ * on its own because that member is silent.
  *
- * <p>{@link DurableProtocol}, {@link VotingProtocol} and {@link EngineProtocol} add optional abilities. A wrapper
+ * <p>{@link DurableProtocol}, {@link VotingProtocol} and {@link EngineProtocol} add optional capabilities. A wrapper
  * around a protocol has to implement each of these interfaces that the protocol implements.
  */
 public interface Protocol {
@@ -48,8 +50,8 @@ public interface Protocol {
     boolean canSubmit();
 
     /**
-     * How large the next block should be, from 1 to {@link Block#LIMIT_BYTES}. The entry that reaches this size is its
-     * last. On a slow link, small blocks keep all hops busy; see {@link SendWindow}.
+     * Returns the preferred size of the next block, from 1 to {@link Block#LIMIT_BYTES}. The host ends a block with the
+     * entry that reaches this size. On a slow link, small blocks keep all hops busy; see {@link SendWindow}.
      */
     default int blockBytes() {
         return Block.LIMIT_BYTES;
@@ -66,46 +68,50 @@ public interface Protocol {
     /**
      * Handles a frame of this protocol and epoch.
      *
-     * @throws MalformedException if it is malformed; nothing has changed then
+     * @throws MalformedException if the frame is malformed; the protocol's state is then unchanged
      */
     void onFrame(MemberId from, Slab slab, int offset, int length, long nowNanos);
 
-    /** The outgoing link to a member is up. Frames that were sent over an earlier link will not arrive any more. */
+    /**
+     * Called when the outgoing link to a member is up. Frames that were sent over an earlier link will not arrive any
+     * more.
+     */
     void linkUp(MemberId peer, long nowNanos);
 
-    /** The outgoing link to a member is down. The last frames may be lost. */
+    /** Called when the outgoing link to a member is down. The most recently sent frames may be lost. */
     void linkDown(MemberId peer, long nowNanos);
 
-    /** The failure detector suspects a member, or no longer does. It can be wrong. */
+    /** Called when the failure detector starts or stops suspecting a member. A suspicion may be wrong. */
     void suspect(MemberId peer, boolean suspected, long nowNanos);
 
     /**
-     * Reports proof that a member's process has ended. Before it died, that member may have helped the group to
-     * continue without this one. {@link #diedInContact} rules that out.
+     * Reports proof that a member's process has ended. Before it died, the crashed member may have helped the group to
+     * continue without the local member. A later call of {@link #diedInContact} rules out this possibility.
      */
     void crashed(MemberId peer, long nowNanos);
 
     /**
-     * Reports that a dead member took part in no decision that excluded this one; see
-     * {@link ProtocolContext#recordExclusion}. The group therefore cannot have continued elsewhere with its help. The
-     * host learns this when the dead member's node restarts with its files. The call follows {@link #crashed}, possibly
-     * much later.
+     * Reports that a dead member took part in no decision that excluded the local member; see
+     * {@link ProtocolContext#recordExclusion}. The group therefore cannot have continued elsewhere with the dead
+     * member's help. The host learns this when the dead member's node restarts with its files. The call follows
+     * {@link #crashed}, possibly much later.
      */
     default void diedInContact(MemberId peer, long nowNanos) {}
 
     /**
      * Reports that a dead member never started its protocol instance, and so never answered anyone. The member is in
-     * the current view or in one that is not committed yet. The host knows this when a joiner gives up, for example
-     * because the member that sent it the group's state has died. The call follows {@link #crashed}.
+     * the current view or in a view that is not committed yet. The host learns this when a joiner abandons its join,
+     * for example because the member that sent it the group's state has died. The call follows {@link #crashed}.
      */
     @Provisional
     default void neverEntered(MemberId peer, long nowNanos) {}
 
     /**
-     * Asks for a view that contains this member. The new view assigns its ordinal; the one in the argument is ignored.
-     * The host repeats the call while the member wants to join. The joiner starts when it gets the view's entry. A
-     * {@linkplain DurableProtocol#resume resumed} process asks for itself. If it leads, it does so only when all
-     * members that are not among the {@link DurableProtocol#replicas} are suspected.
+     * Requests a view that contains the joiner. The new view assigns the joiner's ordinal; the ordinal in the argument
+     * is ignored. The host repeats the call for as long as the joiner wants to join. The joiner starts its protocol
+     * when it receives the view's entry. In a {@linkplain DurableProtocol#resume resumed} process, the host calls this
+     * method with that process itself as the joiner. If the resumed process is the leader, the host does so only when
+     * all members that are not among the {@link DurableProtocol#replicas} are suspected.
      */
     void admit(Member joiner, long nowNanos);
 
@@ -118,8 +124,8 @@ public interface Protocol {
      * first.
      *
      * @param token identifies the request
-     * @return false if the protocol can't do this, or not now; the host then orders an entry, and reads when it is
-     *     delivered
+     * @return false if the protocol does not support this, or can't do it at the moment; the host then submits a log
+     *     entry, and reads when that entry is delivered
      */
     default boolean readIndex(long token, long nowNanos) {
         return false;
@@ -129,8 +135,8 @@ public interface Protocol {
     void onDeadline(long nowNanos);
 
     /**
-     * The time of the next call of {@link #onDeadline}, or {@link Long#MAX_VALUE} for none. The host asks after every
-     * call.
+     * Returns the time at which {@link #onDeadline} is to be called next, or {@link Long#MAX_VALUE} for no deadline.
+     * The host queries this method after every call of the protocol.
      */
     long nextDeadlineNanos();
 
@@ -141,7 +147,7 @@ public interface Protocol {
 
     /**
      * Ends the epoch at this member. The protocol delivers and submits nothing more, but answers frames until
-     * {@link #close}, so that others can recover missing blocks.
+     * {@link #close}, so that other members can recover missing blocks.
      *
      * @return this member's submitted blocks that were not delivered, oldest first, each retained once for the caller.
      *     They include best-effort blocks that were delivered here at once but may be missing at other members, and all
@@ -152,8 +158,8 @@ public interface Protocol {
     /**
      * Returns the blocks that this member holds but has not delivered, and that other members may have delivered. This
      * must not change the protocol's state. Called when the group is forced to continue with the reachable members, and
-     * before a member ends to rejoin, even after an exception. A protocol that does not support this loses everything
-     * that is not delivered here.
+     * before an incarnation ends so that its node can rejoin, even after an exception. A protocol that does not support
+     * this loses everything that is not delivered here.
      */
     @Provisional
     default UndeliveredTail salvage() {
@@ -164,18 +170,18 @@ public interface Protocol {
     void close();
 
     /**
-     * The member of the current view that decides the order; empty while there is none. A protocol without a leader
-     * names the oldest member, and has no {@linkplain #statistics statistic} {@code TYPE.leader}.
+     * Returns the member of the current view that decides the order, or empty while there is no such member. A protocol
+     * without a leader returns the oldest member, and has no {@linkplain #statistics statistic} {@code TYPE.leader}.
      */
     default Optional<MemberId> leader(View view) {
         return Optional.of(view.oldest().id());
     }
 
     /**
-     * Information for operators, such as roles, windows and watermarks. The names are sorted and begin with the
-     * protocol's type. Monitoring knows these names, if a protocol has them: {@code TYPE.leader} (identity of the
-     * member that decides the order, or {@code none}), {@code TYPE.window.bytes} (maximum size of this member's blocks
-     * in flight), {@code TYPE.window.used.bytes}, and {@code TYPE.resent.blocks}.
+     * Returns information for operators, such as roles, windows and watermarks. The names are sorted and begin with the
+     * protocol's type. Monitoring recognizes the following names, if a protocol provides them: {@code TYPE.leader}
+     * (identity of the member that decides the order, or {@code none}), {@code TYPE.window.bytes} (maximum size of this
+     * member's blocks in flight), {@code TYPE.window.used.bytes}, and {@code TYPE.resent.blocks}.
      */
     Statistics statistics();
 }

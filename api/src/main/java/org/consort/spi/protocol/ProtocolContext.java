@@ -9,9 +9,9 @@ import org.consort.spi.transport.Channel;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The only way for a {@link Protocol} to act. Implemented by the host. Calls are on the group's thread unless a method
- * says otherwise. The host never calls a method of the protocol from within one, except for {@link Protocol#leader} and
- * {@link Protocol#statistics}.
+ * The interface through which a {@link Protocol} sends frames, delivers blocks and has all of its other effects.
+ * Implemented by the host. Methods must be called on the group's thread, unless their documentation states otherwise.
+ * The host never calls the protocol reentrantly, except for {@link Protocol#leader} and {@link Protocol#statistics}.
  *
  * <p>The contexts of the host and of the test kit also implement {@link VotingContext}, {@link BypassContext} and
  * {@link EngineContext}, which only some protocols need. A durable protocol gets a {@link DurableContext}.
@@ -30,28 +30,30 @@ public interface ProtocolContext {
     Channel.Offer send(MemberId to, Frame frame);
 
     /**
-     * Returns a frame to fill and {@link #send}. There is only one, and the next call clears it. It begins with the
-     * host's own header, so its length is not zero. The receiver gets only what was appended.
+     * Returns a frame to fill and {@link #send}. The same frame object is reused, and the next call of this method
+     * clears it. The frame begins with the host's own header, so its length is not zero. The receiving protocol gets
+     * only the bytes that were appended after the header.
      */
     Frame newFrame();
 
     /**
-     * Delivers a block. Atomic blocks must come in log order and without gaps.
+     * Delivers a block. Atomic blocks must be delivered in log order and without gaps.
      *
-     * @param firstIndex index of the first of the block's entries; for the other levels, the last index delivered
+     * @param firstIndex index of the first of the block's entries; for a block that is not atomic, the last index
+     *     delivered
      */
     void deliver(Block block, long firstIndex);
 
     /**
-     * True after the entry that ends the epoch was delivered. Later entries do not count, and other members drop them.
-     * A protocol should deliver nothing more from then on, until it is stopped. {@link Protocol#stop} then returns all
-     * of this member's later blocks, and none is lost.
+     * Returns true once the entry that ends the epoch has been delivered. Later entries have no effect, and other
+     * members discard them. From then on, the protocol should deliver nothing more until it is stopped.
+     * {@link Protocol#stop} then returns all of this member's later blocks, so that none is lost.
      */
     boolean isOver();
 
     /**
-     * Installs a view that this member is in, or any view before that if it was {@linkplain DurableProtocol#resume
-     * resumed}; {@code view.index()} is the next index of the log.
+     * Installs a view that contains this member. A {@linkplain DurableProtocol#resume resumed} process also installs
+     * the views that precede its admission. {@code view.index()} must be the next index of the log.
      */
     void install(View view);
 
@@ -62,20 +64,20 @@ public interface ProtocolContext {
     void excluded(String why);
 
     /**
-     * Reports that the group can't continue or, with an empty reason, that it can again. The reason is a message for
-     * operators, and says which members the group waits for.
+     * Reports that the group is stalled or, with an empty reason, that it can make progress again. The reason is a
+     * message for operators that names the members that the group is waiting for.
      */
     void stalled(String why);
 
     /**
-     * Records that the group may continue without these members. A protocol calls this before it agrees to a decision
-     * that does not need their agreement. If this node loses power afterwards, the members that were left out learn of
-     * it when the node returns, and do not continue on their own.
+     * Durably records that the group may continue without the given members. A protocol calls this method before it
+     * agrees to a decision that does not need the agreement of those members. If this node loses power afterwards, the
+     * members that were left out learn of the exclusion when the node returns, and do not continue on their own.
      *
-     * <p>A protocol that does not do so must ignore {@link Protocol#diedInContact}.
+     * <p>A protocol that does not call this method must ignore {@link Protocol#diedInContact}.
      *
-     * @return true if the record is stable; if not, the protocol must not agree yet, and asks again at the next
-     *     {@link Protocol#flush}
+     * @return true if the record is stable; if not, the protocol must not agree yet, and must call this method again at
+     *     the next {@link Protocol#flush}
      */
     boolean recordExclusion(Collection<MemberId> members);
 
@@ -83,16 +85,16 @@ public interface ProtocolContext {
      * Reports that a read is now linearizable: this member has delivered everything that the group had acknowledged
      * when {@link Protocol#readIndex} was called.
      *
-     * @param index the last index delivered, which is not less than the last one acknowledged at that time
+     * @param index the last index delivered, which is not less than the last index that was acknowledged at that time
      */
     void readable(long token, long index);
 
     /**
-     * How long a protocol should wait for a member's answer before it works around that member, for example by electing
-     * another leader. The member stays in the view until it is {@linkplain Protocol#suspect suspected}, which takes
-     * much longer. The value can change: the host adapts it to the pauses that the member has measured of itself, and
-     * to the round-trip time. It does not cover pauses of the caller: a protocol must not count the time for which it
-     * did not run itself. The call does not allocate.
+     * Returns how long a protocol should wait for a member's answer before it works around that member, for example by
+     * electing another leader. The member stays in the view until it is {@linkplain Protocol#suspect suspected}, which
+     * takes much longer. The value can change: the host adapts it to the process pauses that the member has measured
+     * locally, and to the round-trip time. It does not cover pauses of the caller: a protocol must not count the time
+     * during which its own process was paused. The call does not allocate.
      *
      * @return a positive time in nanoseconds
      */
@@ -101,8 +103,8 @@ public interface ProtocolContext {
     }
 
     /**
-     * How many bytes of entries the members can afford to keep for a slow member. It changes with the members, and with
-     * their other groups.
+     * Returns how many bytes of log entries the members can afford to retain for a slow member. The value changes with
+     * the membership, and with the other groups that the members belong to.
      */
     default long logBudgetBytes() {
         return MemoryShare.LOG.of(MemoryShare.NOMINAL_HEAP_BYTES);

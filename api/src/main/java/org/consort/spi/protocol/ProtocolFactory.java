@@ -17,7 +17,7 @@ public interface ProtocolFactory {
 
     /**
      * The version of the protocol's frames. A member with an incompatible version can't join the group, and a bundle
-     * can't be updated to one while the group runs.
+     * can't be updated to an incompatible version while the group runs.
      */
     default WireVersion wire() {
         return WireVersion.FIRST;
@@ -28,7 +28,8 @@ public interface ProtocolFactory {
      * before every view that adds or removes a member.
      *
      * @param settings the protocol's own settings, without the prefix
-     * @throws IllegalArgumentException says what is wrong, why, and what to set
+     * @throws IllegalArgumentException if the settings are invalid; the message explains what is wrong, why, and what
+     *     to set
      */
     void validate(Settings settings, View view);
 
@@ -61,7 +62,7 @@ public interface ProtocolFactory {
      *
      * @param settings settings that were checked before
      * @param context a {@link DurableContext} if the settings are {@linkplain #isDurable durable}
-     * @return a {@link DurableProtocol} in that case
+     * @return a {@link DurableProtocol} if the settings are durable
      */
     Protocol create(Settings settings, MemberId self, ProtocolContext context);
 }

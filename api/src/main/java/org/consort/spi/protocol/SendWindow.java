@@ -8,14 +8,15 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How many bytes of its own blocks a member may have in flight. Whatever exceeds the capacity of the slowest link only
- * waits in queues, ahead of heartbeats, reads and small writes. So the window is what the group delivers of its fastest
- * sender in one round trip plus 20 ms. All members see the same deliveries, so they get the same share. Not
- * thread-safe.
+ * An adaptive flow-control window that limits how many bytes of its own blocks a member may have in flight. Data beyond
+ * the capacity of the slowest link would only wait in queues, where it delays heartbeats, reads and small writes. The
+ * window is therefore the amount that the group delivers from its fastest sender in one round trip plus 20 ms. All
+ * members see the same deliveries, so each member gets the same share. Not thread-safe.
  *
- * <p>The round trip is measured with a block that was sent while the group had no load, and is lowered by any faster
- * one. On a slow link, a full block takes much longer than that. So if a window stays small and full, it assumes the
- * present trip, but at most 60 ms more if others may have caused it.
+ * <p>The base round-trip time is measured with a block that was sent while the group had no load, and is lowered
+ * whenever a later block is faster. On a slow link, a full block takes much longer than this base time. So if the
+ * window stays small and full, the current round-trip time becomes the new base time. If other senders may have caused
+ * the delay, the base time is at most 60 ms above the time without load.
  */
 @Provisional
 public final class SendWindow {
@@ -25,7 +26,10 @@ public final class SendWindow {
     private static final long INTERVAL_NANOS = 50 * MILLI;
     private static final int MIN_BYTES = 16 << 10;
 
-    /** A block is forwarded only when all of it has arrived, so a window has to be many blocks. */
+    /**
+     * The number of blocks into which the window is divided. A member forwards a block only after it has received all
+     * of it, so pipelining needs many blocks per window.
+     */
     private static final int BLOCKS = 8;
 
     private static final int MIN_BLOCK_BYTES = 8 << 10;
@@ -33,12 +37,18 @@ public final class SendWindow {
     private static final long FULL_NANOS = 500 * MILLI;
     private static final long MAX_EXTRA_NANOS = 60 * MILLI;
 
-    /** The group has no load if it has delivered less than this for some time. */
+    /**
+     * The load threshold. The group counts as unloaded if it has delivered fewer bytes than this for
+     * {@code UNLOADED_NANOS}.
+     */
     private static final int LOAD_BYTES = 4 << 10;
 
     private static final long UNLOADED_NANOS = 1000 * MILLI;
 
-    /** A member is the only sender if it has had nine tenths of the deliveries in so many periods. */
+    /**
+     * A member counts as the only sender if it has sent nine tenths of the delivered bytes in this many consecutive
+     * periods.
+     */
     private static final int ALONE_PERIODS = 4;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -47,10 +57,13 @@ public final class SendWindow {
     private final ProtocolContext context;
     private final Supplier<View> view;
 
-    /** It may exceed the maximum, and then only makes blocks larger. */
+    /**
+     * The computed window size in bytes. It may exceed {@code maxBytes}, in which case the excess only increases the
+     * block size.
+     */
     private long bytes = MIN_BYTES;
 
-    /** The trip without load; 0 if it is not known. */
+    /** The round-trip time without load; 0 if it has not been measured yet. */
     private long distanceNanos;
 
     private long baseNanos;
@@ -59,7 +72,7 @@ public final class SendWindow {
     private long loadedBytes;
     private long loadedUntilNanos = Long.MIN_VALUE;
 
-    // One block at a time is timed: the first of a burst.
+    // The state of the round-trip measurement. Only one block is timed at a time, and it is the first block of a burst.
     private long firstOffset = NONE;
     private boolean measuresDistance;
     private boolean isTimedSmall;
@@ -67,13 +80,16 @@ public final class SendWindow {
     private long timedOffset = NONE;
     private long timedNanos;
 
-    // Of the current interval.
+    // The statistics of the current measurement interval.
     private final Map<Integer, long[]> bytesByOrigin = new HashMap<>();
     private long beganNanos = NONE;
     private long shortestNanos = NONE;
     private boolean wasFull;
 
-    /** Since when it has been full; and what the last such period has shown. */
+    /**
+     * The totals at the start of the current period in which the window has been full; null if the window is not full.
+     * The following fields hold the results of the last such period.
+     */
     private @Nullable Totals full;
 
     private double ownRate;
@@ -84,9 +100,9 @@ public final class SendWindow {
     private record Totals(long ownBytes, long groupBytes, long nanos) {}
 
     /**
-     * Creates a window that never exceeds this positive size.
+     * Creates a window that never exceeds {@code maxBytes}, which must be positive.
      *
-     * @param view the protocol's present view; called only from {@link #update}
+     * @param view supplies the protocol's current view; called only from {@link #update}
      */
     public SendWindow(int maxBytes, ProtocolContext context, Supplier<View> view) {
         this.maxBytes = maxBytes;
@@ -94,23 +110,26 @@ public final class SendWindow {
         this.view = view;
     }
 
-    /** A member may submit another block while it has fewer bytes than this in flight. */
+    /**
+     * Returns the current window size. A member may submit another block while it has fewer bytes than this in flight.
+     */
     public int bytes() {
         return (int) Math.min(maxBytes, bytes);
     }
 
     /** See {@link Protocol#blockBytes}. */
     public int blockBytes() {
-        // The distance allows more blocks in flight, but not larger ones.
+        // Use only the part of the window that covers queueing. A long round-trip time should allow more blocks in
+        // flight, but not larger blocks.
         long queuedBytes = (long) ((double) bytes * QUEUE_NANOS / (QUEUE_NANOS + baseNanos));
         return (int) Math.min(Block.LIMIT_BYTES, Math.max(MIN_BLOCK_BYTES, queuedBytes / BLOCKS));
     }
 
     /**
-     * Whether the window has been full for a while, blocks take long, and what gets through would not fill links of
-     * this rate.
+     * Returns true if the links appear to be slower than the given rate: the window has been full for a while, blocks
+     * are delayed, and the measured throughput would not saturate links of that rate.
      *
-     * @param members how many share the links
+     * @param members the number of members that share the links
      */
     public boolean isSlowerThan(long bytesPerSecond, int members) {
         return isDelayed && Math.min(ownRate * members, 2 * groupRate) * 1000 * MILLI < bytesPerSecond;
@@ -131,10 +150,11 @@ public final class SendWindow {
     }
 
     /**
-     * Adapts the window. Call it at the end of each burst.
+     * Adapts the window. Call this method at the end of each burst.
      *
-     * @param inFlightBytes of this member's blocks. They must leave the window in the order of their submission
-     * @param laps how often they pass the same queues meanwhile; usually 1
+     * @param inFlightBytes the size of this member's blocks that are in flight. Blocks must leave the window in the
+     *     order of their submission
+     * @param laps how many times a block passes through the same queues while it is in flight; usually 1
      */
     public void update(long inFlightBytes, int laps, long nowNanos) {
         if (deliveredBytes - loadedBytes >= LOAD_BYTES) {
@@ -161,8 +181,8 @@ public final class SendWindow {
 
     private void measured(long tripNanos) {
         if (measuresDistance) {
-            // A large block also waits for the links. One small one may have met the beginning of a burst, so it takes
-            // two.
+            // The time of a large block includes its transmission over the links, so subtract an allowance. A single
+            // small block may have been delayed by the start of a burst, so use the minimum of two measurements.
             distanceNanos = Math.max(
                     1,
                     isTimedSmall
@@ -179,8 +199,8 @@ public final class SendWindow {
     }
 
     /**
-     * It exceeds two round trips to any member, and so tells a long distance from a queue behind everybody's first
-     * burst.
+     * Returns the greatest response timeout of all members. It exceeds two round trips to any member, so it serves as
+     * an upper bound that distinguishes a long network distance from queueing behind the first bursts of all members.
      */
     private long responseNanos() {
         return view.get().members().stream()
@@ -193,16 +213,18 @@ public final class SendWindow {
         long fastestBytes =
                 bytesByOrigin.values().stream().mapToLong(sum -> sum[0]).max().orElse(0);
         double fastestRate = (double) fastestBytes / (nowNanos - beganNanos);
-        // A quarter more, or the window would grow too slowly over a long distance.
+        // Add a quarter to the base round-trip time. Otherwise the window would grow too slowly on a high-latency
+        // network.
         long allowedNanos = baseNanos + baseNanos / 4 + laps * QUEUE_NANOS;
         long fittingBytes = (long) (fastestRate * allowedNanos);
         if (fittingBytes > bytes) {
             bytes = fittingBytes;
         } else if (shortestNanos > allowedNanos) {
-            // By half at most, because a process may just have paused.
+            // Shrink the window by at most half, because the delay may have been caused by a brief process pause.
             bytes = Math.max((long) laps * MIN_BYTES, Math.max(fittingBytes, bytes() / 2));
         }
-        // With short trips, a small window may just have been halved.
+        // Use a lower threshold if round trips are short, because the window may then be small only because it has just
+        // been halved.
         boolean isSmall = bytes <= (shortestNanos > MAX_EXTRA_NANOS ? SMALL_BYTES : 2L * laps * MIN_BYTES);
         checkFull(new Totals(ownBytes, deliveredBytes, nowNanos), isSmall && shortestNanos > allowedNanos);
         bytesByOrigin.clear();

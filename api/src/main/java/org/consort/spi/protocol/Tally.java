@@ -6,10 +6,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Collected answers to a vote, possibly only of some members. The model that started the vote merges the tallies.
+ * Collected answers to a vote, possibly from only some of the members. The model that started the vote merges the
+ * tallies.
  *
  * @param voteId identifies the vote
- * @param answers read-only bytes by the ordinal of the member that answered, smallest first
+ * @param answers the read-only answers, keyed and sorted by the ordinal of the member that answered
  */
 public record Tally(long voteId, Map<Integer, ByteBuffer> answers) {
 

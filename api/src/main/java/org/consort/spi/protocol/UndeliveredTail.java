@@ -9,9 +9,9 @@ import org.consort.View;
  * The entries that a member holds but has not delivered. They are used when the group continues without a quorum,
  * because the missing members may have delivered and acknowledged them.
  *
- * @param progress ranks the members of an epoch, in lexicographic order. The member with the greatest value holds every
- *     entry that any of them holds and that any member may have delivered. At most 15 numbers. The last is negative if
- *     the member has no log that follows its state
+ * @param progress at most 15 numbers, which are compared lexicographically to rank the members of an epoch. Of the
+ *     compared members, the member with the greatest value must hold every entry that any of them holds and that any
+ *     member may have delivered. The last number is negative if the member has no log that continues from its state
  * @param entries the entries in delivery order; borrowed until the next call of the protocol
  */
 @Provisional
@@ -22,7 +22,7 @@ public record UndeliveredTail(List<Long> progress, List<Entry> entries) {
 
     /** A block or a view. */
     public sealed interface Entry {
-        /** How many indexes of the log it takes. */
+        /** Returns the number of log indexes that this entry occupies. */
         default int indexes() {
             if (this instanceof Ordered ordered) {
                 return ordered.block().level() == Delivery.ATOMIC

@@ -14,11 +14,14 @@ import org.consort.VoterId;
 @Provisional
 public record VoterSet(List<VoterId> ids, Stage stage) {
 
-    /** Whether the group still gives out votes by itself. */
+    /** The stage of the voter set, which determines whether the group still adds voters automatically. */
     public enum Stage {
-        /** It does, and accepts no submissions until all its configured members have one. */
+        /**
+         * The group adds voters automatically, and accepts no submissions until all of its configured members are
+         * voters.
+         */
         BOOTSTRAPPING,
-        /** It does, until it has reached its initial size. */
+        /** The group adds voters automatically until it has reached its initial number of voters. */
         GROWING,
         /** Only an operator changes the voters. */
         FIXED
@@ -32,7 +35,10 @@ public record VoterSet(List<VoterId> ids, Stage stage) {
         ids = List.copyOf(ids);
     }
 
-    /** The configured names that still get a vote when their nodes join, or have got one that way. */
+    /**
+     * Returns the configured names whose nodes automatically become voters when they join, including the names that
+     * already have. The list is empty once the voters are fixed.
+     */
     public List<String> awaited(View view) {
         return stage == Stage.FIXED ? List.of() : view.quorumOf();
     }

@@ -3,7 +3,7 @@ package org.consort.spi.protocol;
 import org.consort.Provisional;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The context of a {@link VotingProtocol}. Calls are on the group's thread. */
+/** The context of a {@link VotingProtocol}. All methods must be called on the group's thread. */
 @Provisional
 @ProviderType
 public interface VotingContext extends ProtocolContext {

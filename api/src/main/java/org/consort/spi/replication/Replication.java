@@ -8,11 +8,11 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has one,
- * whether it replicates the service or not.
+ * The data replication algorithm of one service at one member. It decides how calls are executed. Every member has an
+ * instance, whether it replicates the service or not.
  *
- * <p><em>Log events</em> ({@link #ordered}, {@link #confirmed}, {@link #received}, {@link #changed}) come in the same
- * order at all members. Only they may change the state that {@link #save} writes. <em>Local events</em>
+ * <p><em>Log events</em> ({@link #ordered}, {@link #confirmed}, {@link #received}, {@link #changed}) are reported in
+ * the same order at all members. Only log events may change the state that {@link #save} writes. <em>Local events</em>
  * ({@link #executed}, {@link #attempted}) occur only at members that have an object. If they matter to other members,
  * the algorithm has to {@linkplain ReplicationContext#send send a message}. All methods are called on the group's
  * thread, so they must not block. They must not read a clock or a random source.
@@ -20,13 +20,13 @@ import org.consort.spi.MalformedException;
 public interface Replication {
 
     /**
-     * A call was added to the log, and at least one member replicates the service. {@link ReplicationContext#refuse}
-     * may be called only from this method.
+     * Called when a call has been added to the log, provided that at least one member replicates the service.
+     * {@link ReplicationContext#refuse} may be called only from this method.
      */
     void ordered(ServiceCall call);
 
     /**
-     * The replicas have agreed on the result of a call of {@link ReplicationContext#execute}. This precedes
+     * Called when the replicas have agreed on the result of a call of {@link ReplicationContext#execute}. This precedes
      * {@link #executed} at every member.
      *
      * @param call the index of the call
@@ -35,7 +35,7 @@ public interface Replication {
     default void confirmed(long call, MemberId voter) {}
 
     /**
-     * A replica's message was added to the log.
+     * Called when a replica's message has been added to the log.
      *
      * @param by the sender, which still replicates the service
      * @param message borrowed for the call; not trusted
@@ -44,8 +44,8 @@ public interface Replication {
     void received(MemberId by, ByteReader message, long index);
 
     /**
-     * The replicas of the service or the members of the group have changed. Also called once at the beginning of each
-     * incarnation, and after {@link #restore}.
+     * Called when the replicas of the service or the members of the group have changed. Also called once at the
+     * beginning of each incarnation, and after {@link #restore}.
      *
      * @param replicas the members whose objects serve now, longest-serving first
      * @param present the current members of the group
@@ -54,8 +54,8 @@ public interface Replication {
     void changed(List<MemberId> replicas, List<MemberId> present, long index);
 
     /**
-     * This member's object has executed a call of {@link ReplicationContext#execute}, and the replicas have agreed on
-     * its result. The calls are reported in their order.
+     * Called when this member's object has executed a call of {@link ReplicationContext#execute}, and the replicas have
+     * agreed on its result. The calls are reported in log order.
      */
     default void executed(ServiceCall call, ByteBuffer result) {}
 
@@ -65,7 +65,7 @@ public interface Replication {
      */
     default void skipped(ServiceCall call) {}
 
-    /** This member's object has executed the calls of {@link ReplicationContext#attempt}. */
+    /** Called when this member's object has executed the calls of {@link ReplicationContext#attempt}. */
     default void attempted(SpeculativeResult attempt) {}
 
     /** Writes the replicated state. Called on the group's thread. */

@@ -15,9 +15,9 @@ public interface ReplicationAlgorithm {
     String name();
 
     /**
-     * Whether the algorithm calls {@link ReplicationContext#execute}, so that every replica executes the calls. Its
-     * services then follow the same rules as {@code active} services: a replica writes a checkpoint when it stops, only
-     * one release serves at a time, and a method can't call other services.
+     * Returns true if the algorithm calls {@link ReplicationContext#execute}, so that every replica executes the calls.
+     * Its services then follow the same rules as {@code active} services: a replica writes a checkpoint when it stops,
+     * only one release serves at a time, and a method can't call other services.
      */
     boolean isActive();
 

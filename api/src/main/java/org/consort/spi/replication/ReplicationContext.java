@@ -10,8 +10,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * thread.
  *
  * <p>The operations of a service ({@link #execute}, {@link #apply}) must be triggered only by log events. Each member
- * keeps a checkpoint of the service's state as bytes, and the operations since. Joiners and objects that are registered
- * later get their state from these. An object applies the operations later, on a worker thread.
+ * keeps a checkpoint of the service's state as bytes, and the operations that follow it. Joiners and objects that are
+ * registered later get their state from the checkpoint and those operations. An object applies the operations later, on
+ * a worker thread.
  */
 @ProviderType
 public interface ReplicationContext {
@@ -19,7 +20,9 @@ public interface ReplicationContext {
     /** This member. */
     MemberId self();
 
-    /** Whether this member's object has executed all its calls; false if there is no object. */
+    /**
+     * Returns true if this member's object has executed all of its calls. Returns false if this member has no object.
+     */
     boolean isIdle();
 
     /**
@@ -47,16 +50,17 @@ public interface ReplicationContext {
     void discardAttempt();
 
     /**
-     * Submits a message to the log. It is repeated until it is ordered, and is ignored unless this member's object
-     * serves then. Messages may be reordered.
+     * Submits a message to the log. The submission is retried until the message is ordered. The message is ignored
+     * unless this member's object is serving at that point in the log. Messages may be reordered.
      *
      * @param message copied; {@link Replication#received} receives it
      */
     void send(ByteBuffer message);
 
     /**
-     * Gives the caller the result, if the caller is at this member and has no answer yet. The result waits until all
-     * earlier calls from this member have an answer, so the algorithm must answer every call or report it as lost.
+     * Returns the result of a call to the caller, if the caller is at this member and has not been answered yet. The
+     * result is held back until all earlier calls from this member have been answered, so the algorithm must answer
+     * every call or report it as lost.
      */
     void answer(long call, ByteBuffer result);
 

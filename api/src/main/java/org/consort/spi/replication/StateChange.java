@@ -5,8 +5,8 @@ import java.nio.ByteBuffer;
 /**
  * A change of a service's state.
  *
- * @param whole true for the whole new state, false for the difference to the last one; without bytes, nothing has
- *     changed
+ * @param whole true if the bytes are the whole new state, false if they are the difference from the previous state; an
+ *     empty difference means that nothing has changed
  * @param bytes the bytes that the object wrote
  */
 public record StateChange(boolean whole, ByteBuffer bytes) {

@@ -60,7 +60,7 @@ public final class TypeArguments {
 
     private TypeArguments() {}
 
-    /** The arguments of this type; none if it is not generic, or a raw type. */
+    /** Returns the type arguments of the given type. There are none if the type is not generic, or is a raw type. */
     public static TypeArguments of(Type type) {
         TypeArguments of = new TypeArguments();
         if (type instanceof ParameterizedType generic) {

@@ -12,13 +12,16 @@ import org.jspecify.annotations.Nullable;
  */
 public interface ValueEncoding {
 
-    /** The name of the encoding. Calls contain it, and are refused if the service uses another one. */
+    /**
+     * Returns the name of the encoding. Each call of a service contains this name, and is refused if the service uses
+     * another encoding.
+     */
     String name();
 
     /**
      * Checks that values of a type can be encoded.
      *
-     * @throws IllegalArgumentException says which type can't be encoded, and what to do
+     * @throws IllegalArgumentException if they can't; the message states which type can't be encoded, and what to do
      */
     void check(Type type);
 

@@ -32,7 +32,7 @@ public final class Futures {
             try {
                 future.complete(promise.getMethod("getValue").invoke(returned));
             } catch (ReflectiveOperationException e) {
-                // getValue wraps the failure, and so does invoke.
+                // Unwrap the promise's failure. Both getValue and invoke wrap it in an InvocationTargetException.
                 Throwable failure = e;
                 while (failure instanceof InvocationTargetException && failure.getCause() != null) {
                     failure = failure.getCause();

@@ -15,12 +15,12 @@ import org.consort.Message;
  * @param service the service's name
  * @param method the method's name, or its {@linkplain ServiceMethod#signature signature}
  * @param arguments a list of the arguments in order, or a map of them by the names of the parameters
- * @param id makes it safe to repeat the call, at any member. The service executes it once, and each repetition gets the
- *     same result. A service remembers its last 32,768 IDs
+ * @param id an idempotency key that makes it safe to repeat the call, at any member. The service executes the call
+ *     once, and each repetition gets the same result. A service remembers its last 32,768 IDs
  */
 public record JsonCall(String service, String method, Object arguments, String id) {
 
-    /** JSON's {@code null}. */
+    /** The value that represents JSON's {@code null}. */
     public static final Object NULL = Optional.empty();
 
     /**

@@ -22,7 +22,10 @@ import org.consort.spi.replication.ValueEncoding;
  */
 public final class ServiceInterface {
 
-    /** Proxies answer these calls themselves. */
+    /**
+     * The erased signatures of the methods of {@code Object}. Proxies handle these methods themselves, so they are not
+     * service methods.
+     */
     private static final Set<String> OF_OBJECTS = Arrays.stream(Object.class.getMethods())
             .map(ServiceInterface::erased)
             .collect(Collectors.toSet());
@@ -30,7 +33,10 @@ public final class ServiceInterface {
     private final Class<?> type;
     private final Map<String, ServiceMethod> methods = new TreeMap<>();
 
-    /** The signatures of methods, by those that they have without type arguments. Bridge methods have the same. */
+    /**
+     * Maps the erased signature of each method to its signature with resolved type variables. Bridge methods have the
+     * erased signature, so they are found too.
+     */
     private final Map<String, String> signatures = new HashMap<>();
 
     /**
@@ -80,7 +86,8 @@ public final class ServiceInterface {
         signatures.put(erased(method), signature);
         Type returned = arguments.resolve(method.getGenericReturnType());
         ServiceMethod known = methods.get(signature);
-        // An overriding method may return a subtype. Its interface was added first, unless one interface extends both.
+        // Keep the method with the most specific return type, because an overriding method may return a subtype. The
+        // overriding method is usually added first, but not if an interface directly extends both declaring interfaces.
         if (known == null || isSubtype(returned, known.returnType())) {
             List<Class<?>> exceptions = resolve(method.getGenericExceptionTypes(), arguments).stream()
                     .<Class<?>>map(TypeArguments::raw)
@@ -89,7 +96,10 @@ public final class ServiceInterface {
         }
     }
 
-    /** Whether it is a proper subtype. Wildcards have been replaced by their bounds. */
+    /**
+     * Returns true if {@code type} is a proper subtype of {@code of}. Wildcards must already have been replaced by
+     * their bounds.
+     */
     private static boolean isSubtype(Type type, Type of) {
         if (TypeArguments.raw(type) != TypeArguments.raw(of)) {
             return TypeArguments.raw(of).isAssignableFrom(TypeArguments.raw(type));
@@ -137,7 +147,7 @@ public final class ServiceInterface {
     /**
      * Checks that all parameters and results can be encoded.
      *
-     * @throws IllegalArgumentException names the first method for which that is not possible, and says what to do
+     * @throws IllegalArgumentException if they can't; the message names the first such method, and explains what to do
      */
     public void check(ValueEncoding encoding) {
         for (ServiceMethod method : methods.values()) {

@@ -19,7 +19,7 @@ public interface ServiceInvoker {
      */
     void check(Class<?> type, String name);
 
-    /** Whether this node has left the group permanently, so that repeating a call is useless. */
+    /** Returns true if this node has left the group permanently, so that retrying a call is useless. */
     boolean hasLeft();
 
     /**
@@ -36,13 +36,13 @@ public interface ServiceInvoker {
      * @return a future that completes on the callback thread, with the result as a JSON value. It fails with an
      *     {@link IllegalArgumentException} if the arguments do not fit the method, with a
      *     {@link org.consort.service.ServiceInvocationException} if the method throws, or with a
-     *     {@link org.consort.ConsortException}. A repeated call waits 5 s for the first one's result, and then has an
-     *     unknown outcome
+     *     {@link org.consort.ConsortException}. A repeated call waits up to 5 s for the result of the original call,
+     *     and then fails with an unknown outcome
      */
     CompletableFuture<Object> invoke(JsonCall call);
 
     /**
-     * Asks a service for its methods. This is a call, too.
+     * Returns a description of a service's methods. The description is obtained through a call of the service.
      *
      * @return the JSON value {@code {"methods": {NAME: {"signature": …, "arguments": SCHEMA, "result": SCHEMA}},
      *     "schemas": {…}}}, with JSON Schemas that refer to {@code schemas} as {@code #/components/schemas/}

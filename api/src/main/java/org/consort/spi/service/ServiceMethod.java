@@ -34,8 +34,8 @@ public record ServiceMethod(
     }
 
     /**
-     * Whether it returns a {@link CompletableFuture}, {@link CompletionStage}, {@link Future} or OSGi {@code Promise},
-     * so that calls do not block.
+     * Returns true if the method returns a {@link CompletableFuture}, {@link CompletionStage}, {@link Future} or OSGi
+     * {@code Promise}, so that calls do not block.
      */
     public boolean isAsynchronous() {
         Class<?> type = TypeArguments.raw(returnType);

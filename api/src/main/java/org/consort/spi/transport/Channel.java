@@ -6,7 +6,8 @@ import org.consort.MemberId;
 import org.consort.spi.Frame;
 
 /**
- * One group's use of a transport: one-way links from this member to others, and from others to this member.
+ * One group's endpoint on a transport. A channel manages the one-way links from this member to the other members, and
+ * from the other members to this member.
  *
  * <p><b>Frames</b> from one member to another arrive whole, in order and at most once while a link is up. When a link
  * breaks, the last frames may be lost, and both ends are notified. A new link carries no frames of the old one.
@@ -41,8 +42,8 @@ public interface Channel {
     void connect(MemberId peer, String address);
 
     /**
-     * Dials an address once to find out which member is there. {@link ChannelHandler#greeted} or
-     * {@link ChannelHandler#refused} reports the result. Opens no link.
+     * Dials an address once to find out which member listens there. {@link ChannelHandler#greeted} or
+     * {@link ChannelHandler#refused} reports the result. Does not open a link.
      */
     void greet(String address);
 
@@ -74,13 +75,13 @@ public interface Channel {
     /**
      * Returns the message with which another process can report that this member has crashed. That process connects to
      * the address of another member over TCP, sends the message, and tries again until it receives a byte in return.
-     * The channel there then calls {@link ChannelHandler#reported}. May be called from any thread.
+     * The receiving member's channel then calls {@link ChannelHandler#reported}. May be called from any thread.
      *
-     * <p>A transport with certificates signs the message. It is valid only as long as the member's current certificate
-     * is trusted, so a long-running member has to get a new message from time to time.
+     * <p>A transport with certificates signs the message. A signed message is valid only as long as the member's
+     * current certificate is trusted, so a long-running member has to get a new message from time to time.
      *
-     * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link LinkAuthenticator},
-     *     {@link LinkAuthenticator#TOKEN_LIMIT} more, for a proof
+     * @param content at most {@link #REPORT_LIMIT_BYTES}; if the channel has a {@link LinkAuthenticator}, up to
+     *     {@link LinkAuthenticator#TOKEN_LIMIT} more bytes are allowed for a proof
      * @return empty if the transport does not accept such messages
      * @throws IllegalArgumentException if the content is too long
      */
@@ -88,13 +89,14 @@ public interface Channel {
         return Optional.empty();
     }
 
-    /** Says goodbye, closes all links of the group, and makes no more calls of the handler. */
+    /** Sends a goodbye message to the peers, closes all links of the group, and makes no more calls of the handler. */
     void close();
 
     /**
-     * Releases all slabs that the handler may also hold: those in which frames were delivered, and those that wait to
-     * be sent. The channel continues, and uses other memory for later frames. A group calls this before it moves to
-     * another channel's thread with the data that it has kept, because a slab may only be used by one thread.
+     * Releases all slabs that the handler may also hold: the slabs in which frames were delivered, and the slabs that
+     * are waiting to be sent. The channel continues, and uses other memory for later frames. A group calls this before
+     * it moves to another channel's thread with the data that it has kept, because a slab may only be used by one
+     * thread.
      *
      * @return completes on the channel's thread, never during the call, and in bounded time: a link that accepts no
      *     more bytes is closed

@@ -4,31 +4,31 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 
 /**
- * The group's side of a {@link Channel}. Every call is made on the channel's thread, and none during a call of a
- * channel method.
+ * The callbacks through which a {@link Channel} passes frames and link events to its group. Every call is made on the
+ * channel's thread, and never during a call of a channel method.
  *
  * <p>By default, each method does nothing.
  */
 public interface ChannelHandler {
 
-    /** The first call: the channel is open, and this is its thread. */
+    /** Called first, when the channel has been opened. The calling thread is the channel's thread. */
     default void opened(Channel channel) {}
 
-    /** The outgoing link to this member is up. */
+    /** Called when the outgoing link to the peer is up. */
     default void linkUp(MemberId peer) {}
 
-    /** The outgoing link to this member is down. The channel is reconnecting. */
+    /** Called when the outgoing link to the peer is down. The channel tries to reconnect. */
     default void linkDown(MemberId peer, String why) {}
 
-    /** The link from this member to this node is up. */
+    /** Called when the incoming link from the peer is up. */
     default void inboundUp(MemberId peer) {}
 
-    /** The link from this member to this node is down. The member's last frames may be lost. */
+    /** Called when the incoming link from the peer is down. The peer's most recent frames may be lost. */
     default void inboundDown(MemberId peer, String why) {}
 
     /**
-     * A frame has arrived. The slab is borrowed for the call. The handler may overwrite the frame's bytes, for example
-     * to decrypt them in place.
+     * Called when a frame has arrived. The slab is borrowed for the call. The handler may overwrite the frame's bytes,
+     * for example to decrypt them in place.
      *
      * @param offset offset of the frame in the slab
      * @param length its length, at most the frame limit
@@ -41,42 +41,42 @@ public interface ChannelHandler {
      */
     default void burstEnd() {}
 
-    /** The link has room again after {@link Channel.Offer#BUSY}. */
+    /** Called when the link to the peer has room again after {@link Channel.Offer#BUSY}. */
     default void writable(MemberId peer) {}
 
-    /** There is evidence that a process has ended, see {@link CrashEvidence}. */
+    /** Called when there is evidence that the peer's process has ended; see {@link CrashEvidence}. */
     default void crashed(MemberId peer, CrashEvidence evidence) {}
 
     /**
-     * Another process reports that this member has ended, see {@link Channel#crashReport}. Reports may come more than
-     * once. If neither the transport has certificates nor the channel a {@link LinkAuthenticator}, anybody who can
-     * reach the port can send them.
+     * Called when another process reports that the peer has crashed; see {@link Channel#crashReport}. A report may be
+     * received more than once. If the transport has no certificates and the channel has no {@link LinkAuthenticator},
+     * anybody who can reach the port can send a report.
      *
      * @param content the last content that the member passed to {@link Channel#crashReport}
      */
     default void reported(MemberId peer, byte[] content) {}
 
-    /** {@link Channel#greet} has found a node that is in this group, or wants to join it. */
+    /** Called when {@link Channel#greet} has found a node that is in this group, or wants to join it. */
     default void greeted(String address, MemberId peer) {}
 
     /**
-     * {@link Channel#greet} was refused, or the member that was dialled has refused the link. The reason is a message
-     * for operators.
+     * Called when {@link Channel#greet} was refused, or when a member that was dialled has refused the link. The reason
+     * is a message for operators.
      */
     default void refused(String address, ConnectFailure failure, String why) {}
 
-    /** The time that was set with {@link GroupThread#wakeAt} is reached. */
+    /** Called when the time that was set with {@link GroupThread#wakeAt} is reached. */
     default void deadline(long nowNanos) {}
 
-    /** Why there is no member of the group at an address. */
+    /** The reasons why an attempt to connect to a member of the group at some address can fail. */
     enum ConnectFailure {
-        /** Nothing listens there. */
+        /** No process listens at the address. */
         NOBODY,
-        /** No answer in time, or no route. */
+        /** The address did not respond in time, or there is no route to it. */
         SILENT,
         /** There is a node, but it is not in a group of this name. */
         NO_SUCH_GROUP,
-        /** A different member answers than the one that was dialled. */
+        /** The member that answered is not the member that was dialled. */
         OTHER_MEMBER,
         /** The member at this address has the same name as this node. */
         SAME_NAME,
@@ -85,8 +85,8 @@ public interface ChannelHandler {
         /** This is the address of this node. */
         SELF,
         /**
-         * A node of the group is there, but with another security level, or one of the two nodes does not trust the
-         * other.
+         * A node of the group answered, but it has a different security level, or one of the two nodes does not trust
+         * the other.
          */
         DENIED,
         /** The address is invalid. This is an error in this node's configuration. */
@@ -94,9 +94,9 @@ public interface ChannelHandler {
     }
 
     /**
-     * The channel's thread was {@linkplain GroupThread#abandon abandoned}. This last call comes from another thread,
-     * possibly in place of {@link #opened}. The channel must not be used any more, not even closed, and its peers are
-     * not told. The group may open another one.
+     * Called when the channel's thread has been {@linkplain GroupThread#abandon abandoned}. This is the last call. It
+     * is made from another thread, possibly in place of {@link #opened}. The channel must not be used any more, not
+     * even closed, and its peers are not notified. The group may open a new channel.
      */
     default void threadLost() {}
 }

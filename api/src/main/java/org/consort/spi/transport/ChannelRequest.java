@@ -51,7 +51,10 @@ public final class ChannelRequest {
         return frameLimitBytes;
     }
 
-    /** Interval in which the channel tries to reconnect a link, in nanoseconds; the first attempt is made at once. */
+    /**
+     * Returns the interval at which the channel tries to reconnect a broken link, in nanoseconds. The first attempt is
+     * made immediately.
+     */
     public long probeNanos() {
         return probeNanos;
     }

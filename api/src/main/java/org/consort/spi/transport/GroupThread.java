@@ -1,7 +1,7 @@
 package org.consort.spi.transport;
 
 /**
- * The only thread of a group, with its clock and its timer. A transport runs it as
+ * The single thread on which a group runs, together with its clock and its timer. A transport runs it as
  * {@link org.consort.spi.ThreadRole#EVENT_LOOP}, so that user code can't block it by waiting for a request.
  */
 public interface GroupThread {
@@ -18,8 +18,8 @@ public interface GroupThread {
     boolean isCurrent();
 
     /**
-     * The clock, in nanoseconds from an arbitrary origin. It never goes back, and is the same for all channels of a
-     * process. In a JVM it is {@link System#nanoTime}.
+     * Returns the current time, in nanoseconds from an arbitrary origin. The clock is monotonic, and is the same for
+     * all channels of a process. In a JVM, it is {@link System#nanoTime}.
      */
     long nowNanos();
 
@@ -30,9 +30,10 @@ public interface GroupThread {
     void wakeAt(long nanos);
 
     /**
-     * Gives up this thread, which will never return from the handler or task that it is in. The caller guarantees that,
-     * and is on another thread. Before this returns, every channel of the thread has
-     * {@linkplain ChannelHandler#threadLost lost it}. Later channels get another thread.
+     * Abandons this thread because it is stuck. The caller must be on another thread, and must guarantee that this
+     * thread will never return from its current handler or task. Before this method returns, every channel of the
+     * thread is notified that it has {@linkplain ChannelHandler#threadLost lost its thread}. Later channels get another
+     * thread.
      *
      * @throws UnsupportedOperationException if the transport can't replace a thread
      */

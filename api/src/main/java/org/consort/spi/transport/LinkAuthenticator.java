@@ -4,8 +4,8 @@ import org.consort.MemberId;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Authenticates the other end of a link during the transport's handshake: it must belong to the group. The transport
- * carries the tokens and enforces the result, but never sees a key. Thread-safe.
+ * Verifies, during the transport's handshake, that the other end of a link belongs to the group. The transport carries
+ * the tokens and enforces the result, but never sees a key. Thread-safe.
  *
  * <p>An exchange has four tokens. The dialling side sends its {@link Dialled#opening} with its handshake, and receives
  * the other side's {@link Accepted#challenge}. It sends a {@link Dialled#proof}, and receives the response with the
@@ -41,7 +41,7 @@ public interface LinkAuthenticator {
         byte[] opening();
 
         /**
-         * The response to a challenge.
+         * Returns the proof that answers a challenge.
          *
          * @param hello the exact bytes that this side has sent in its handshake: the proof covers them
          * @throws Denied if the challenge is invalid
@@ -49,7 +49,7 @@ public interface LinkAuthenticator {
         byte[] proof(byte[] hello, byte[] challenge) throws Denied;
 
         /**
-         * Checks the member that has responded.
+         * Authenticates the member that has responded.
          *
          * @param who the member that has responded
          * @param answer the exact bytes of its response
@@ -58,7 +58,8 @@ public interface LinkAuthenticator {
         void checkConfirmation(MemberId who, byte[] answer, byte[] confirmation) throws Denied;
 
         /**
-         * The link to this member is up. Called on the channel's thread, right before {@link ChannelHandler#linkUp}.
+         * Reports that the link to the peer is up. Called on the channel's thread, right before
+         * {@link ChannelHandler#linkUp}.
          */
         void established(MemberId peer);
     }
@@ -71,9 +72,9 @@ public interface LinkAuthenticator {
         byte[] challenge();
 
         /**
-         * Checks the member that has dialled.
+         * Authenticates the member that has dialled.
          *
-         * @param from the member that it claims to be
+         * @param from the identity that the dialling side claims
          * @param hello the exact bytes of its handshake
          * @throws Denied if it does not belong to the group, or is not the member that it claims to be
          */
@@ -87,13 +88,13 @@ public interface LinkAuthenticator {
         byte[] confirmation(byte[] answer);
 
         /**
-         * The link from this member is up. Called on the channel's thread, right before
+         * Reports that the link from the peer is up. Called on the channel's thread, right before
          * {@link ChannelHandler#inboundUp}.
          */
         void established(MemberId peer);
     }
 
-    /** The other end of the link does not belong to the group. */
+    /** Thrown when authentication fails, because the other end of the link does not belong to the group. */
     final class Denied extends Exception {
         private static final long serialVersionUID = 1;
 

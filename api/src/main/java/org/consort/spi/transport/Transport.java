@@ -26,7 +26,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * True if processes on other machines can reach the port and open links. A group uses such a transport only if a
-     * security level protects it, or if its configuration says that it needs no protection.
+     * security level protects it, or if its configuration states that it needs no protection.
      */
     boolean isExposed();
 
@@ -46,8 +46,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Says goodbye to all peers, so that none of them mistakes the closed port for a crash. Then closes all channels,
-     * ports and threads, and waits until that is done.
+     * Sends a goodbye message to all peers, so that none of them mistakes the closed port for a crash. Then closes all
+     * channels, ports and threads, and waits until they are closed.
      */
     @Override
     void close();

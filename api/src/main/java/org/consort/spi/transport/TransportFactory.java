@@ -12,8 +12,8 @@ public interface TransportFactory {
     String type();
 
     /**
-     * Checks settings without opening anything. A container calls this before it closes the transport that they
-     * replace.
+     * Checks settings without opening anything. A container calls this before it closes the running transport to
+     * replace it with these settings.
      *
      * @throws IllegalArgumentException for an unknown or invalid setting
      */
@@ -23,7 +23,8 @@ public interface TransportFactory {
      * Opens the transport on this node. It binds only the address that the settings name.
      *
      * @throws IllegalArgumentException for an unknown or invalid setting
-     * @throws java.io.UncheckedIOException if it can't open; says which address and what to do
+     * @throws java.io.UncheckedIOException if the transport can't be opened; the message names the address and explains
+     *     what to do
      */
     Transport open(Settings settings);
 }

@@ -4,8 +4,8 @@ import java.util.Queue;
 import java.util.concurrent.ArrayBlockingQueue;
 
 /**
- * Records the periods in which nothing was delivered here. The longest of them show for how long a fault delayed the
- * group. Written on the group's thread, read on any.
+ * Records the periods in which this member delivered nothing. The longest gaps show how long a fault delayed the group.
+ * Written on the group's thread, and read on any thread.
  */
 final class DeliveryGaps {
 
@@ -22,7 +22,7 @@ final class DeliveryGaps {
     private volatile boolean counting;
     private volatile long lastNanos;
 
-    /** A change was delivered. */
+    /** Records that a change was delivered at the given time. */
     void delivered(long nowNanos) {
         if (counting && nowNanos - lastNanos > NOTEWORTHY_NANOS) {
             Gap gap = new Gap(lastNanos, nowNanos);
@@ -35,7 +35,9 @@ final class DeliveryGaps {
         counting = true;
     }
 
-    /** This member was not in the group: the time until the next delivery does not count as a gap. */
+    /**
+     * Records that this member was not in the group, so that the time until the next delivery does not count as a gap.
+     */
     void interrupted() {
         counting = false;
     }

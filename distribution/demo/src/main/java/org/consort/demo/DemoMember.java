@@ -113,7 +113,9 @@ public final class DemoMember implements GroupListener {
         }
     }
 
-    /** If the driver has ended already, the container stops, as it does when the driver ends later. */
+    /**
+     * Connects to the driver. If the driver has already ended, stops the container, just as when the driver ends later.
+     */
     private DriverConnection dial(Path socket) throws IOException {
         try {
             return DriverConnection.dial(socket);
@@ -160,8 +162,8 @@ public final class DemoMember implements GroupListener {
     }
 
     /**
-     * Reports the protocol that the group runs on here, how many changes of the stack this member has counted, and for
-     * how long the last one paused deliveries.
+     * Returns the protocol that this member runs on, the number of stack changes that it has counted, and how long the
+     * last change paused deliveries.
      */
     private String pauses() {
         Statistics statistics = group.statistics();
@@ -170,7 +172,7 @@ public final class DemoMember implements GroupListener {
                 + " " + statistics.text("stack.pause.last.us", "0");
     }
 
-    /** Answers {@code NUMBER=yes|no …}. */
+    /** Returns whether this member has each of the requested lines, in the form {@code NUMBER=yes|no …}. */
     private String present(String order) {
         return Stream.of(order.split(" "))
                 .skip(1)

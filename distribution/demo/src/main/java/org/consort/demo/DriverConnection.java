@@ -68,14 +68,15 @@ public final class DriverConnection implements AutoCloseable {
                 heard.accept(new String(in.readNBytes(length), StandardCharsets.ISO_8859_1));
             }
         } catch (IOException e) {
-            // The other end has closed the connection. What that means is for the reader to decide.
+            // The other end has closed the connection. The 'ended' callback decides how to react.
             outgoing.add("");
             ended.run();
         }
     }
 
     private void write() {
-        // Not by the JDK's stream: up to version 18, it waits for the thread that reads the same channel.
+        // Write to the channel directly, because up to Java 18 the JDK's channel stream blocks while another thread
+        // reads the same channel.
         ByteArrayOutputStream waiting = new ByteArrayOutputStream();
         try (channel) {
             while (channel.isOpen()) {
@@ -91,7 +92,7 @@ public final class DriverConnection implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            // As above.
+            // The other end has closed the connection, which the reading thread reports.
             return;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -14,14 +14,14 @@ import org.consort.control.InlineHandler;
 
 /**
  * A text to which each change adds a line. Each line is added once: a duplicate is refused and counted. Written on the
- * group's thread, read on any.
+ * group's thread, and read on any thread.
  */
 final class TextState implements InlineHandler {
 
-    /** The line was added. */
+    /** The result of a change that has added its line. */
     static final byte ADDED = 1;
 
-    /** The line is a duplicate; nothing has changed. */
+    /** The result of a change whose line is a duplicate and was not added. */
     static final byte DOUBLE = 2;
 
     private final ConcurrentMap<Integer, byte[]> lines = new ConcurrentHashMap<>();
@@ -32,7 +32,7 @@ final class TextState implements InlineHandler {
         this.gaps = gaps;
     }
 
-    /** The change that adds a line. */
+    /** Encodes the argument of a change that adds a line. */
     static ByteBuffer argument(int number, byte[] text) {
         return ByteBuffer.allocate(Integer.BYTES + text.length)
                 .putInt(number)

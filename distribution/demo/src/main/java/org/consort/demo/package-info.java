@@ -1,6 +1,6 @@
 /**
- * What runs inside each container of the demo: a text that peer-to-peer control replicates to all members, and the
- * connection to the driver, which sends requests.
+ * The code that runs inside each container of the demo: a text that peer-to-peer control replicates to all members, and
+ * the connection to the driver, which sends requests.
  *
  * <p>Read {@link org.consort.demo.DemoMember} first. {@link org.consort.demo.TextState} is written on the group's
  * thread.

@@ -11,10 +11,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The core does not name the add-ons. {@code .ci/outside core} builds and tests it without them. See ADR 72. */
+/**
+ * Checks that the core's code and POMs do not mention the add-ons. The script {@code .ci/outside core} builds and tests
+ * the core without the add-ons. See ADR 72.
+ */
 class AddonsTest {
 
-    /** "Standby" alone is also a way to replicate a service, and the JDK and Karaf have features too. */
+    /**
+     * Matches mentions of an add-on. The pattern is narrow for two words: "standby" is also a replication algorithm for
+     * services, and "feature" also occurs in the APIs of the JDK and of Karaf.
+     */
     private static final Pattern NAMES = Pattern.compile("[Ss]cheduler|[\"/#]jobs?\\b|\\bJob|[Ee]tcd|ETCD|[Dd]eployer"
             + "|springframework|shedlock|micrometer|\\bjfr\\b|flight.?recorder|\\b[Ff]eatures?\\b(?!\\()"
             + "|(consort[._-]|objects\\.|[/\"])standby|standby service");
@@ -22,19 +28,19 @@ class AddonsTest {
     private static final Pattern ARTIFACTS = Pattern.compile(
             "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|flight|spring|shedlock|micrometer)");
 
-    /** The few files that know a name. None of them needs the add-on. */
+    /** The few core files that are allowed to mention an add-on. None of them depends on the add-on. */
     private static final Set<String> EXCEPTIONS = Set.of(
-            // Reserved tables, which every member has.
+            // These list the reserved tables, which every member has.
             "SecretTables.java",
             "ClientDatabase.java",
-            // The bundles and configurations of features are removed before the framework starts.
+            // These remove the bundles and configurations of features before the OSGi framework starts.
             "Container.java",
             "ConfigurationCache.java",
-            // The container leaves bundles with a location "feature:" to their group.
+            // These skip bundles whose location starts with "feature:", because the group manages such bundles.
             "DeployFolder.java",
             "ForeignBundles.java",
             "ServiceModuleRegistry.java",
-            // Advice for a user who tries to restore a snapshot of etcd.
+            // This has an error message for a user who tries to restore an etcd snapshot.
             "BackupFile.java",
             // The API lists the modules that may use its internal packages.
             "module-info.java");
@@ -57,7 +63,7 @@ class AddonsTest {
         assertEquals(new TreeSet<>(EXCEPTIONS), found);
     }
 
-    /** The BOM lists all that is published, and needs none of it to build. */
+    /** The BOM is exempt: it lists every published artifact, but does not need any of them to build. */
     @Test
     void core_poms_mention_addons_only_in_the_addons_profile() {
         List<Path> poms = Stream.concat(

@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The dependency rules. */
+/** The rules for dependencies between modules, packages and classes. */
 final class Dependencies {
 
     private static final String OURS = "org.consort";
 
     private Dependencies() {}
 
-    /** Uses of a module by one that may not see it. */
+    /** Returns the dependencies on a module from modules that are not allowed to use it. */
     static List<String> againstDirection(Map<Module, JavaClasses> all) {
         Map<String, Module> owners = new HashMap<>();
         all.forEach((module, classes) -> classes.forEach(type -> owners.put(type.getName(), module)));
@@ -45,7 +45,10 @@ final class Dependencies {
         return wrong;
     }
 
-    /** Packages that two modules share: in OSGi one would hide the other's. */
+    /**
+     * Returns the packages that are split across several modules. In OSGi, one module's part of such a package would
+     * hide the other parts.
+     */
     static List<String> split(Map<Module, JavaClasses> all) {
         Map<String, TreeSet<String>> homes = new TreeMap<>();
         all.forEach((module, classes) ->
@@ -58,8 +61,8 @@ final class Dependencies {
     }
 
     /**
-     * Cycles between packages. One exception is allowed: users pass their own machines to {@code Node} and start it in
-     * a plain JVM, so the API refers to two SPI types.
+     * Returns the dependency cycles between packages. One exception is allowed: {@code Node} in the API refers to two
+     * SPI types, because users pass their own models to {@code Node} and start it in a plain JVM.
      */
     static List<String> cycles(JavaClasses classes) {
         EvaluationResult result = slices().assignedFrom(new ByPackage())
@@ -73,9 +76,9 @@ final class Dependencies {
     }
 
     /**
-     * Uses of a package by one that is below it, and packages that are in no layer.
+     * Returns the dependencies from a lower layer on a higher layer, and the packages that belong to no layer.
      *
-     * @param layers names of packages, from the bottom up
+     * @param layers the package names, from the lowest layer to the highest
      */
     static Set<String> upwards(JavaClasses classes, List<String> layers) {
         Set<String> wrong = new TreeSet<>();
@@ -91,7 +94,7 @@ final class Dependencies {
         return wrong;
     }
 
-    /** Sets of more than {@code limit} classes that all depend on each other, directly or not. */
+    /** Returns the sets of more than {@code limit} classes that all depend on each other, directly or transitively. */
     static Set<Set<String>> classCycles(JavaClasses classes, int limit) {
         Map<String, Set<String>> uses = uses(classes);
         Map<String, Set<String>> reached = new HashMap<>();
@@ -116,7 +119,10 @@ final class Dependencies {
         return found;
     }
 
-    /** Which of these classes each one uses, by name. A nested class counts as the class of its file. */
+    /**
+     * Maps the name of each given class to the names of the other given classes that it depends on. A nested class
+     * counts as part of its top-level class.
+     */
     static Map<String, Set<String>> uses(JavaClasses classes) {
         Map<String, Set<String>> uses = new TreeMap<>();
         classes.forEach(type -> uses.put(topLevel(type), new TreeSet<>()));

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The links of the documents and of the sources lead to pages that exist, and the examples compile. */
+/**
+ * Checks that the links in documents and source files point to existing pages, and that the documents' code examples
+ * come from compiled sources.
+ */
 class DocumentsTest {
 
     private static final int README_WORDS = 600;
@@ -29,7 +32,7 @@ class DocumentsTest {
 
     private static final Pattern QUOTED =
             Pattern.compile("<!-- (\\S+) -->\\n```(?:java|xml)\\n(.*?)```", Pattern.DOTALL);
-    /** The last column of a table, if it contains only types. */
+    /** Matches the last cell of a Markdown table row if the cell contains only type names. */
     private static final Pattern CHECKERS = Pattern.compile("\\| ((?:`[A-Z]\\w+`(?:, )?)+) \\|\\n");
 
     @Test
@@ -76,7 +79,7 @@ class DocumentsTest {
         List<String> missing = new ArrayList<>();
         int found = 0;
         for (Path source : sources(root)) {
-            // Some files are binary, and any bytes are valid in this encoding.
+            // ISO 8859-1 is used because some files are binary, and every byte sequence is valid in that encoding.
             String text = Files.readString(source, StandardCharsets.ISO_8859_1);
             Matcher page = PAGE.matcher(text);
             while (page.find()) {
@@ -177,7 +180,10 @@ class DocumentsTest {
         assertEquals(List.of(), strange);
     }
 
-    /** Without indentation and line breaks, which documents may drop. */
+    /**
+     * Collapses all whitespace, because a document may indent and wrap an example differently than the source file
+     * does.
+     */
     private static String flat(String text) {
         return text.strip().replaceAll("\\s+", " ");
     }
@@ -195,7 +201,10 @@ class DocumentsTest {
                 .toList();
     }
 
-    /** All files, except for build output, the homes of nodes, and the hidden files of tools. */
+    /**
+     * Returns all files under the folder, except build output, the home directories of nodes, and the hidden files of
+     * tools.
+     */
     private static List<Path> sources(Path folder) throws IOException {
         List<Path> found = new ArrayList<>();
         try (DirectoryStream<Path> children = Files.newDirectoryStream(folder)) {

@@ -18,13 +18,16 @@ import org.consort.architecture.planted.right.Right;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Each part of the host can be read and changed alone. See {@code docs/internals/host.md}. */
+/**
+ * Checks the layering of the host's packages, so that each part of the host can be understood and changed on its own.
+ * See {@code docs/internals/host.md}.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class HostStructureTest {
 
     private static final String HOST = "org.consort.host";
 
-    /** From the bottom up. */
+    /** The host's packages, from the lowest layer to the highest. */
     private static final List<String> LAYERS = Stream.of(
                     ".base.runtime",
                     ".base.wire",
@@ -60,8 +63,8 @@ class HostStructureTest {
             .toList();
 
     /**
-     * Which of the membership packages use which: 22 of their 36 pairs. Only {@code member}, which assembles the parts,
-     * uses all.
+     * The allowed dependencies between the membership packages: 22 of the 36 possible pairs. Only {@code member}, which
+     * assembles the parts, depends on all the other packages.
      */
     private static final Map<String, Set<String>> MEMBERSHIP = Map.ofEntries(
             entry("peers", Set.of()),
@@ -85,7 +88,7 @@ class HostStructureTest {
         assertEquals(Set.of(), Dependencies.upwards(host, LAYERS));
     }
 
-    /** Otherwise two folders could use each other, although their packages are layered. */
+    /** Without this rule, two folders could depend on each other even though their packages are layered. */
     @Test
     void the_packages_of_a_folder_are_adjacent_layers() {
         List<String> folders = LAYERS.stream()

@@ -20,7 +20,10 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The host's kernel can be read without the parts around it. See {@code docs/internals/host.md}. */
+/**
+ * Checks that the host's kernel is small and does not depend on the other parts of the host. See
+ * {@code docs/internals/host.md}.
+ */
 class KernelTest {
     private static final Path HOST = Repository.root().resolve(Module.HOST + "/src/main/java/org/consort/host");
 
@@ -28,12 +31,12 @@ class KernelTest {
     private Path classes;
 
     @Test
-    void the_kernel_has_at_most_11000_lines_without_its_javadoc() {
+    void kernel_has_at_most_10925_lines_without_comments() {
         long lines = sources("kernel")
                 .flatMap(file -> Repository.text(file).lines())
-                .filter(line -> !line.matches(" */?\\*.*"))
+                .filter(line -> !line.matches(" *(/?\\*|//).*"))
                 .count();
-        assertTrue(lines > 0 && lines <= 11_000, lines + " lines");
+        assertTrue(lines > 0 && lines <= 10_925, lines + " lines");
     }
 
     @Test
@@ -41,7 +44,9 @@ class KernelTest {
         assertEquals(List.of(), errors("base", "kernel"));
     }
 
-    /** Shows that the compiler does not find the rest of the host. */
+    /**
+     * A negative control: it proves that the compiler in these tests cannot see the rest of the host on its class path.
+     */
     @Test
     void package_outside_the_kernel_does_not_compile_without_the_kernel() throws IOException {
         assertFalse(errors("base", "direct").isEmpty());

@@ -12,7 +12,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Every warning of the host, the transports, the objects and the starter has a documented code. */
+/**
+ * Checks that every logged warning of the host, the transports, the distributed objects and the Spring Boot starter has
+ * a documented log code.
+ */
 class LogCodesTest {
 
     private static final Pattern SAID = Pattern.compile("\\b(?:LOG|log)\\.(?:warn|error)\\(\\s*(.{0,40})");
@@ -53,7 +56,7 @@ class LogCodesTest {
                 bare,
                 "warnings without a code: take the next free one, and explain it in docs/reference/log-codes.md");
         if (!Repository.hasAddons()) {
-            // The codes of the Spring Boot starter.
+            // Without the add-ons, ignore the codes of the Spring Boot starter.
             listed.removeIf(code -> code.startsWith("CONSORT-B"));
         }
         assertTrue(said.size() > 40, said.toString());

@@ -16,20 +16,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * One module of the reactor.
+ * One Maven module of the build.
  *
- * @param path its folder, relative to the root, with {@code /}
- * @param folder the same, absolute
+ * @param path the module's folder relative to the repository root, with {@code /} as the separator
+ * @param folder the absolute path of the module's folder
  */
 record Module(String path, Path folder) {
 
     static final String API = "api";
     static final String HOST = "protocols/host";
 
-    /** Runs the host in an OSGi container. */
+    /** The module that runs the host in an OSGi container. */
     static final String NODE = "distribution/container/node";
 
-    /** A client of the API, not a model: it has threads and clocks, and applications compile against it (ADR 50). */
+    /**
+     * The distributed objects module. It is a client of the API and not a model: it uses threads and clocks, and
+     * applications compile against it (ADR 50).
+     */
     static final String OBJECTS = "abstractions/objects";
 
     static final String ADDONS = "distribution/addons";
@@ -43,18 +46,23 @@ record Module(String path, Path folder) {
 
     private static final String INTEGRATIONS = "distribution/addons/(micrometer|shedlock|spring-.*)";
 
-    /** Its doctor greets seeds as a member does, at the group's security level, and its offline tools read logs. */
+    /**
+     * The launcher module. It may depend on the host, because its doctor command contacts seeds with the same handshake
+     * and security level as a member, and its offline tools read logs.
+     */
     private static final String LAUNCHER = "distribution/container/launcher";
 
-    /** Libraries for the modules of the same layer. */
+    /** The library modules that other modules of the same layer may use. */
     private static final Set<String> PARTS = Set.of("protocols/views", "transports/links", "abstractions/models");
 
-    /** True for the modules that are deterministic machines: our own protocols, and abstractions. */
+    /**
+     * Returns true if this module must be a deterministic state machine: one of Consort's own protocols, or a model.
+     */
     boolean isMachine() {
         return (path.startsWith("protocols/") && !path.equals(HOST)) || isModel();
     }
 
-    /** True for the modules that implement a layer behind the API: nobody compiles against them. */
+    /** Returns true if this module implements a layer behind the API. No application compiles against such a module. */
     boolean isImplementation() {
         return path.startsWith("protocols/")
                 || path.startsWith("transports/")
@@ -62,7 +70,7 @@ record Module(String path, Path folder) {
                 || isModel();
     }
 
-    /** True for the libraries that are bundles of their own (ADR 59). */
+    /** Returns true if this module is a library that is deployed as a separate bundle (ADR 59). */
     boolean isSharedBundle() {
         return path.equals("transports/links") || path.equals("abstractions/models");
     }
@@ -110,12 +118,15 @@ record Module(String path, Path folder) {
         return sources("src/test/java");
     }
 
-    /** Its compiled main classes, without copies of other modules'; never silently none where there are sources. */
+    /**
+     * Returns this module's compiled main classes, without embedded copies of other modules' classes. Throws if the
+     * module has sources but no classes were found.
+     */
     JavaClasses classes() {
         return classes(new ClassFileImporter().importPath(classFolder()));
     }
 
-    /** The same, out of classes that are imported already. */
+    /** Like {@code classes()}, but selects this module's classes from the already imported classes. */
     JavaClasses classes(JavaClasses imported) {
         Path target = classFolder();
         boolean hasTypes = mainSources().stream().anyMatch(source -> !source.endsWith("package-info.java"));
@@ -130,7 +141,10 @@ record Module(String path, Path folder) {
         return found;
     }
 
-    /** Leaves out the libraries that a bundle embeds. */
+    /**
+     * Returns the folder of the compiled {@code org.consort} classes, which excludes the third-party libraries that a
+     * bundle embeds.
+     */
     Path classFolder() {
         return folder.resolve("target/classes/org/consort");
     }

@@ -15,7 +15,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** A clone builds and runs anywhere: no file names a place on the machine where it was written. */
+/**
+ * Checks that no file contains a path that is specific to one developer's machine, so that a clone builds and runs
+ * anywhere.
+ */
 class PortabilityTest {
 
     private static final Pattern MACHINE_PATH =

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The rules that keep protocols and abstractions deterministic: the same calls give the same effects, on any machine.
+ * The rules that keep protocols and models deterministic, so that the same calls have the same effects on any computer.
  */
 final class Purity {
 
@@ -64,15 +64,15 @@ final class Purity {
             "java.util.concurrent.CompletableFuture.delayedExecutor");
 
     /**
-     * Snapshots are written and read on a thread of the host's: code that is interrupted there must restore the
-     * interrupt flag. A replicated object that runs on such a thread may leave the flag set, and it must be cleared for
-     * the next one.
+     * The methods of {@code Thread} that are allowed. Snapshots are written and read on a thread of the host, and code
+     * that is interrupted there must restore the interrupt flag. A replicated object that runs on such a thread may
+     * leave the flag set, so the flag must be cleared before the next object runs.
      */
     private static final Set<String> THREAD_CALLS = Set.of("currentThread", "interrupt", "interrupted");
 
     private Purity() {}
 
-    /** The forbidden APIs that a machine uses. */
+    /** Returns all uses of forbidden APIs in the given classes. */
     static List<String> violations(Iterable<JavaClass> classes) {
         List<String> wrong = new ArrayList<>();
         for (JavaClass type : classes) {

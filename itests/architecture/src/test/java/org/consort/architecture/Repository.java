@@ -43,7 +43,10 @@ final class Repository {
         return Files.exists(root().resolve(Module.ADDONS + "/pom.xml"));
     }
 
-    /** The core is also built and checked without the add-ons, although documents still refer to their files. */
+    /**
+     * Returns true if the file belongs to the add-ons and the add-ons have been deleted. The core is also built and
+     * checked without the add-ons, while its documents still refer to their files.
+     */
     static boolean isInDeletedAddons(Path file) {
         return !hasAddons() && file.normalize().startsWith(root().resolve(Module.ADDONS));
     }

@@ -22,12 +22,12 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /**
- * A Java file as the compiler's parser sees it.
+ * A parsed Java source file.
  *
- * @param name from the root of the repository
- * @param text its content
- * @param unit its tree
- * @param docs gives the Javadoc of a tree
+ * @param name the file's path relative to the repository root
+ * @param text the file's content
+ * @param unit the syntax tree
+ * @param docs provides the Javadoc of each node of the syntax tree
  */
 record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees docs) {
 
@@ -56,7 +56,7 @@ record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees d
             return tree.getName().contentEquals("<init>");
         }
 
-        /** Lines between the braces. */
+        /** Returns the number of lines between the braces of the method's body. */
         int bodyLines() {
             if (tree.getBody() == null) {
                 return 0;
@@ -85,7 +85,7 @@ record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees d
         }
     }
 
-    /** Parses a text, for tests of the rules themselves. */
+    /** Parses source code from a string. Used to test the style rules themselves. */
     static SourceFile of(String text) {
         JavaFileObject file =
                 new SimpleJavaFileObject(URI.create("string:///Planted.java"), JavaFileObject.Kind.SOURCE) {
@@ -115,7 +115,7 @@ record SourceFile(String name, String text, CompilationUnitTree unit, DocTrees d
         return found;
     }
 
-    /** The explicitly declared methods, without the implicit ones of records and enums. */
+    /** Returns the explicitly declared methods, without the implicit methods of records and enums. */
     List<MethodSite> methods() {
         List<MethodSite> found = new ArrayList<>();
         for (TypeSite type : types()) {

@@ -20,16 +20,22 @@ import org.consort.architecture.SourceFile.TypeSite;
 /** The rules for Java sources. Each takes files and returns their violations. */
 final class Sources {
 
-    /** Longer files are reported, not refused. */
+    /** The line limit for a file. A longer file causes a warning, but does not fail the build. */
     static final int FILE_LINES = 600;
 
     static final int METHOD_LINES = 40;
     static final int PARAMETERS = 4;
 
-    /** Constructors wire: a record of collaborators would only hide how many there are. */
+    /**
+     * The parameter limit for constructors. It is higher than for methods because constructors receive an object's
+     * dependencies, and grouping those in a record would only hide their number.
+     */
     static final int COLLABORATORS = 10;
 
-    /** The hot calls: a record there would be one more object for every frame. */
+    /**
+     * The methods that are exempt from the parameter limit. They are on the hot path, where a parameter record would
+     * cost one more allocation per frame.
+     */
     static final Set<String> WIDE_BY_DESIGN = Set.of("Protocol.onFrame", "FrameDispatcher.dispatch");
 
     private static final Set<String> ASSEMBLERS = Set.of("Parts");
@@ -57,7 +63,10 @@ final class Sources {
                 .toList();
     }
 
-    /** A constructor that assembles an object from its parts has a line for each of them. */
+    /**
+     * Returns the methods that exceed the line limit. The constructors of the {@code ASSEMBLERS} classes are exempt,
+     * because they need a line for each part that they create.
+     */
     static List<String> longMethods(List<SourceFile> files) {
         return methods(files)
                 .filter(method -> !(method.isConstructor()
@@ -68,7 +77,10 @@ final class Sources {
                 .toList();
     }
 
-    /** A record's parameters are its fields, and an override's are not its own choice. */
+    /**
+     * Returns the methods that have too many parameters. Record constructors are exempt because their parameters are
+     * the record's fields. Overriding methods are exempt because they cannot choose their parameters.
+     */
     static List<String> wideMethods(List<SourceFile> files) {
         return methods(files)
                 .filter(method ->
@@ -100,8 +112,8 @@ final class Sources {
     }
 
     /**
-     * Public types and methods of these files that lack a Javadoc with a first sentence. A test in a contract that
-     * others inherit needs none: its name is a sentence already.
+     * Returns the public types and methods in these files that lack a Javadoc summary sentence. A test method of an
+     * inheritable contract test is exempt, because its name is already a sentence.
      */
     static List<String> undocumented(List<SourceFile> files) {
         List<String> wrong = new ArrayList<>();
@@ -126,7 +138,7 @@ final class Sources {
                                 TESTS.contains(annotation.getAnnotationType().toString()));
     }
 
-    /** A comment with only tags has no summary. */
+    /** Returns true if the element has no Javadoc, or a Javadoc that consists only of tags. */
     static boolean lacksSummary(SourceFile file, TreePath path) {
         DocCommentTree comment = file.docs().getDocCommentTree(path);
         return comment == null || comment.getFirstSentence().isEmpty();
@@ -163,7 +175,7 @@ final class Sources {
         return wrong;
     }
 
-    /** Whether a type or method, and all its enclosing types, are visible from other packages. */
+    /** Returns true if a type or method, and all its enclosing types, are visible from other packages. */
     private static boolean isPublic(TreePath path) {
         for (TreePath at = path; at != null; at = at.getParentPath()) {
             if (at.getLeaf() instanceof ClassTree type && !isPublic(type.getModifiers(), at)) {

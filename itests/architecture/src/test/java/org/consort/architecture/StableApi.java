@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.consort.Provisional;
 
 /**
- * The types and members that later releases keep: all that are public or protected, and not {@link Provisional}. The
- * text of a signature is the same on every JDK.
+ * The types and members that later releases must keep: all that are public or protected and not {@link Provisional}.
+ * The signatures are formatted identically on every JDK.
  */
 final class StableApi {
 
     private final Set<Class<?>> types = new TreeSet<>(Comparator.comparing(Class::getName));
 
-    /** Finds the stable ones among these top-level types and their nested types. */
+    /** Collects the stable types among the given top-level types and their nested types. */
     StableApi(Collection<Class<?>> exported) {
         exported.forEach(this::add);
     }
@@ -95,7 +95,10 @@ final class StableApi {
                 .filter(member -> !isImplied(member));
     }
 
-    /** Whether every object has this method, or every enum. */
+    /**
+     * Returns true if the member is a method that every object has (such as {@code equals}), or that every enum has
+     * (such as {@code values}).
+     */
     private static boolean isImplied(Member member) {
         return member instanceof Method method
                 && (List.of("equals(Object)", "hashCode()", "toString()")
@@ -147,7 +150,10 @@ final class StableApi {
         return words(Modifier.toString(type.getModifiers() & ~Modifier.PUBLIC), sealed, "class");
     }
 
-    /** Begins with the name, so that overloads are sorted next to each other. */
+    /**
+     * Formats a member's signature. The text starts with the member's name, so that overloads are sorted next to each
+     * other.
+     */
     private static String signature(Member member) {
         int shown = Modifier.PROTECTED | Modifier.STATIC | Modifier.ABSTRACT | Modifier.FINAL;
         String modifiers = Modifier.toString(member.getModifiers() & shown);
@@ -189,7 +195,7 @@ final class StableApi {
         return types.map(StableApi::name).collect(Collectors.joining(", "));
     }
 
-    /** Leaves out the packages. */
+    /** Returns the type's name without package prefixes. */
     private static String name(Type type) {
         return type.getTypeName().replaceAll("\\b[a-z]\\w*\\.", "").replace('$', '.');
     }

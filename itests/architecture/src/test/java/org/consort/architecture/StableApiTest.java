@@ -18,7 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nothing becomes stable, or stops being stable, by accident. See {@code docs/reference/compatibility.md}. */
+/**
+ * Checks that no type or member enters or leaves the stable API by accident. See
+ * {@code docs/reference/compatibility.md}.
+ */
 class StableApiTest {
     private static final int TYPE_LIMIT = 200;
     private static final String RECORDED = "api/stable-api.txt";
@@ -72,7 +75,10 @@ class StableApiTest {
         assertTrue(planted.leaks().get(0).endsWith("mentions " + Leaking.Draft.class.getName()));
     }
 
-    /** The compiler does not check this, because the module descriptors are added to the finished jars. */
+    /**
+     * The compiler cannot check these exports, because the module descriptors are added only after the jars have been
+     * built.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"org.consort.internal", "org.consort.internal.osgi"})
     void an_internal_package_is_exported_to_each_named_module_that_uses_it(String internal) {

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * Checks the layering. One instance, and nothing static, so that an error while classes are loaded is reported as it
- * is.
+ * Checks the layering of the modules. The classes are imported into instance fields of a single test instance rather
+ * than into static fields, so that an import error is reported directly and not as a class initialization error.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StructureTest {
@@ -60,8 +60,9 @@ class StructureTest {
         List<JavaClass> machines = new ArrayList<>();
         all.forEach((module, classes) -> {
             if (module.isMachine()) {
-                // The Remote Services provider is a client of the API. No state machine calls it, and it logs and has
-                // timeouts. A release is identified on the user's thread, from class files.
+                // Two packages are exempt. The Remote Services provider (osgi) is a client of the API that logs and has
+                // timeouts, and no state machine calls it. The release package computes fingerprints from class files,
+                // on the application's thread.
                 classes.stream()
                         .filter(type -> !type.getPackageName().equals("org.consort.services.osgi"))
                         .filter(type -> !type.getPackageName().equals("org.consort.services.release"))
@@ -115,7 +116,8 @@ class StructureTest {
                 .stream()
                 .flatMap(module -> all.get(module).stream())
                 .filter(type -> type.getPackageName().matches(".*\\.(commands|http|standby)"))
-                // The hand-over has no route. The extension serves only a list and gauges, which all may read.
+                // StandbyHandOver has no HTTP route. StandbyExtension serves only a list and gauges, which every client
+                // may read.
                 .filter(type -> !type.getName().matches(".*\\.Standby(HandOver|Extension).*"))
                 .toList()) {
             type.getAccessesFromSelf()
@@ -131,7 +133,10 @@ class StructureTest {
                 Repository.hasAddons() ? Set.copyOf(guards.values()) : Set.of("ApiRequest", "ClientDatabase"), users);
     }
 
-    /** Decisions use {@code Group.status()}, or another typed method of {@code Group}. */
+    /**
+     * Statistics are for display only. Code that makes decisions must use {@code Group.status()} or another typed
+     * method of {@code Group}.
+     */
     @Test
     void group_statistics_are_read_only_by_code_that_displays_them() {
         Set<String> readers = new TreeSet<>();
@@ -192,7 +197,10 @@ class StructureTest {
         assertEquals(Set.of(), imported, "a part that bundles take along needs -conditionalpackage");
     }
 
-    /** Felix ignores these headers, but Karaf refuses to install a bundle whose service no bundle declares. */
+    /**
+     * Felix ignores these capability headers, but Karaf refuses to install a bundle that requires a service which no
+     * bundle declares.
+     */
     @Test
     void every_consort_service_that_a_bundle_requires_is_declared_by_a_bundle() {
         Set<String> required = new TreeSet<>();
@@ -208,7 +216,10 @@ class StructureTest {
         assertEquals(Set.of(), required);
     }
 
-    /** Consort's packages in such a header. Skips quoted text, which contains versions and used packages. */
+    /**
+     * Returns Consort's packages that the given manifest header lists. Skips quoted text, which contains versions and
+     * {@code uses} directives.
+     */
     private static Set<String> packages(Module module, String header) {
         String value = module.manifest().getMainAttributes().getValue(header);
         return ourNames(value == null ? "" : value.replaceAll("\"[^\"]*\"", ""));

@@ -26,7 +26,10 @@ class StyleTest {
         assertTrue(TESTS.size() > 5, "only " + TESTS.size() + " test sources found");
     }
 
-    /** Sizes only warn: a hard limit splits code that belongs together. */
+    /**
+     * Prints warnings about long files, long methods and long parameter lists. These do not fail the build, because a
+     * hard limit would force code that belongs together to be split.
+     */
     @AfterAll
     static void warn_about_sizes() {
         Stream.of(Sources.longFiles(ALL), Sources.longMethods(ALL), Sources.wideMethods(ALL))

@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Future;
 
-/** Code that may run on an application's thread waits only with {@code Blocking}, which explains why. */
+/**
+ * The rule that code which may run on an application's thread must wait for futures only through {@code Blocking}. The
+ * Javadoc of {@code Blocking} explains why.
+ */
 final class Waiting {
 
     private static final Set<String> WAITERS =
@@ -15,7 +18,7 @@ final class Waiting {
 
     private Waiting() {}
 
-    /** The other modules wait only on threads of their own. */
+    /** Returns true if the rule applies to the module. All other modules wait only on their own threads. */
     static boolean appliesTo(Module module) {
         return module.path()
                 .matches(

@@ -33,7 +33,7 @@ final class BarChart {
     /** A measurement. Minimum, median and maximum have the same unit. */
     record Bar(String label, Category category, double min, double median, double max) {}
 
-    /** Values that can be compared. */
+    /** A titled group of bars whose values are comparable and share one scale. */
     record Panel(String title, List<Bar> bars) {}
 
     private final StringBuilder svg = new StringBuilder();
@@ -87,7 +87,7 @@ final class BarChart {
         }
     }
 
-    /** Formats a value with only its significant digits. */
+    /** Formats a value without decimals if it is at least 100, and otherwise with one decimal. */
     static String format(double value) {
         return String.format(Locale.ROOT, value >= 100 ? "%,.0f" : "%.1f", value);
     }

@@ -7,8 +7,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The command line: one measured run, one line of {@code key=value}. {@code docs/internals/benchmarks.md} explains the
- * keys.
+ * The command-line entry point of the benchmarks. Each measured run prints one line of {@code key=value} pairs.
+ * {@code docs/internals/benchmarks.md} explains the keys.
  */
 public final class Bench {
 
@@ -61,7 +61,7 @@ public final class Bench {
         System.exit(status);
     }
 
-    /** Returns the exit status. */
+    /** Runs a protocol comparison and returns the exit status. */
     private static int compare(List<String> words, RunFolders folders) {
         try {
             new ProtocolComparison(words, folders).run(System.out);
@@ -88,7 +88,9 @@ public final class Bench {
                 : new GroupRun(RunPlan.of(words), folders)::run;
     }
 
-    /** Identifies the run of a batch that failed. */
+    /**
+     * Returns a line with the parameters of the run, so that a failed run can be identified in the output of a batch.
+     */
     private static ResultLine kindOf(List<String> words) {
         ResultLine line = new ResultLine().add("peer", words.get(0)).add("work", words.get(1));
         if (!words.get(0).equals("idle")) {

@@ -22,7 +22,10 @@ import org.consort.processes.Await;
  */
 final class BenchmarkMember {
 
-    /** Deliveries of the measured window that were in flight at its end are counted by then. */
+    /**
+     * How long to wait after the measurement interval, so that messages that were still in flight at its end are
+     * counted.
+     */
     private static final Duration AFTER_WINDOW = Duration.ofMillis(300);
 
     private static final Duration WRITE_PAUSE = Duration.ofMillis(50);
@@ -46,7 +49,10 @@ final class BenchmarkMember {
         sender = new Sender(adapter, window, location.index(), plan.size());
     }
 
-    /** Arguments: index, base port, folder, and the arguments of the run. */
+    /**
+     * Runs the member. The arguments are the member's index, the base port, the member's folder, and then the arguments
+     * of the run.
+     */
     public static void main(String[] arguments) {
         PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         System.setOut(System.err);
@@ -69,7 +75,7 @@ final class BenchmarkMember {
             e.printStackTrace(System.err);
             out.println("FAILED " + e);
         }
-        // Not an orderly exit: products differ in how long that takes, and nothing depends on it.
+        // Halt without an orderly shutdown. Products differ in how long a shutdown takes, and no result depends on it.
         Runtime.getRuntime().halt(0);
     }
 
@@ -151,7 +157,7 @@ final class BenchmarkMember {
         }
     }
 
-    /** In microseconds. */
+    /** Returns the longest gap between deliveries in each time span, in microseconds and separated by commas. */
     private String gaps(List<TimeSpan> spans) {
         meter.total();
         return spans.stream()

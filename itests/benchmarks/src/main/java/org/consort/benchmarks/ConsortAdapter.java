@@ -30,7 +30,10 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** Consort over TCP, level atomic. Deliveries are taken where the log is applied, on the group's thread. */
+/**
+ * Adapts Consort over TCP, with the delivery level {@code ATOMIC}. Deliveries are recorded by a state machine that
+ * applies the log, on the group's thread.
+ */
 final class ConsortAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Set.of("policy", "bootstrap", "transport", "security", "state", "mib");
@@ -55,7 +58,7 @@ final class ConsortAdapter implements ProductAdapter {
         Await.until(STARTUP_TIMEOUT, "a leader", () -> ConsortSettings.knowsLeader(group));
     }
 
-    /** Creates members that use this protocol. */
+    /** Returns a factory for members that use the given protocol. */
     static Factory over(String protocol) {
         return (location, sink) -> new ConsortAdapter(location, protocol, sink);
     }

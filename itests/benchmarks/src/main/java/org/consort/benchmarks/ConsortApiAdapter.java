@@ -23,8 +23,9 @@ import org.consort.objects.DistributedLock;
 import org.consort.objects.DistributedMap;
 
 /**
- * Consort as an application without a model uses it: submits to the group, and listens on the thread for callbacks.
- * With {@code slow=MICROS}, the first member's listener takes that long over each message.
+ * Adapts Consort in the way that an application without its own model uses it: submits messages to the group, and
+ * receives them in a listener on the callback thread. With {@code slow=MICROS}, the first member's listener takes that
+ * many microseconds for each message.
  */
 final class ConsortApiAdapter implements ProductAdapter {
 

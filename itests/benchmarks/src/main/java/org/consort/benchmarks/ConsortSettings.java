@@ -12,8 +12,8 @@ import org.consort.GroupSettings;
 import org.consort.NodeSettings;
 
 /**
- * The settings of a member of Consort. Options with a dot go to the group; those that begin with the transport's name
- * go to that.
+ * Builds the settings of a Consort member from the options of a run. An option whose key begins with the transport's
+ * name becomes a transport setting. Any other option with a dot in its key becomes a group setting.
  */
 final class ConsortSettings {
 
@@ -60,7 +60,7 @@ final class ConsortSettings {
         return settings;
     }
 
-    /** The same at each member. */
+    /** Writes a secrets file, whose content is the same at every member, and returns its path. */
     private static Path secrets(MemberLocation location) throws IOException {
         Path file = location.folder().resolve("secrets");
         Files.writeString(file, "bench = known to all members of the benchmark");
@@ -68,12 +68,15 @@ final class ConsortSettings {
         return file;
     }
 
-    /** False while Raft elects; statistics are up to a second old. */
+    /**
+     * Returns true if this member knows the leader, which it does not during a Raft election. The underlying statistics
+     * can be up to a second old.
+     */
     static boolean knowsLeader(Group group) {
         return group.status().leader().isPresent();
     }
 
-    /** Raft's leader, or the member that numbers the ring's messages. */
+    /** Returns true if this member is the Raft leader or the ring's sequencer. */
     static boolean isLeader(Group group) {
         return group.status().leader().equals(Optional.of(group.self()));
     }

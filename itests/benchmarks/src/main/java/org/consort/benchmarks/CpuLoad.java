@@ -27,17 +27,20 @@ record CpuLoad(
         for (int i = 0; i < ticks.length; i++) {
             ticks[i] = Long.parseLong(words[i + 1]);
         }
-        // user, nice, system, idle, iowait, irq, softirq, steal
+        // The columns of /proc/stat are user, nice, system, idle, iowait, irq, softirq and steal.
         return new CpuLoad(
                 true, ticks[0] + ticks[1], ticks[2], ticks[5] + ticks[6], ticks[3] + ticks[4], ticks[7], nanos, driver);
     }
 
-    /** The average number of cores that the processes have used since the earlier sample. */
+    /** Returns the average number of cores that the processes have used since the earlier sample. */
     double coresSince(CpuLoad before, double nanos) {
         return (oursNanos - before.oursNanos) / nanos;
     }
 
-    /** The machine's CPU usage since the earlier sample; other_cores is the usage of processes outside the run. */
+    /**
+     * Returns the machine's CPU usage since the earlier sample. The key {@code other_cores} is the usage of processes
+     * that are not part of the run.
+     */
     ResultLine since(CpuLoad before, double nanos) {
         ResultLine line = new ResultLine().add("cpu_cores", coresSince(before, nanos), 2);
         if (!known) {

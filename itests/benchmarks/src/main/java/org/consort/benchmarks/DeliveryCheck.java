@@ -18,8 +18,8 @@ final class DeliveryCheck {
     }
 
     /**
-     * Stops the senders, and waits until all members have everything. The wait has a limit, since something may be
-     * lost.
+     * Stops the senders and waits until all members have delivered all messages. The wait has a timeout, because
+     * messages may have been lost.
      */
     static DeliveryCheck of(MemberProcesses members) throws IOException, InterruptedException {
         members.sendToAll("STOP");
@@ -35,8 +35,10 @@ final class DeliveryCheck {
     }
 
     /**
-     * The keys order, bad, dups, lost and refused. Order is {@code same} if all members delivered the same messages in
-     * the same order to the last one, {@code DIFFERS} if not, and {@code unfinished} if some lack messages at the end.
+     * Returns a line with the keys {@code order}, {@code bad}, {@code dups}, {@code lost} and {@code refused}. The
+     * value of {@code order} is {@code same} if all members delivered the same messages in the same order,
+     * {@code DIFFERS} if their deliveries diverged, and {@code unfinished} if some members only lack messages at the
+     * end.
      */
     ResultLine line(boolean ordersTotally) {
         long lost = tallies.stream()
@@ -50,7 +52,10 @@ final class DeliveryCheck {
                 .add("refused", sum("refused"));
     }
 
-    /** Messages that all members lack do not affect the order of the others. They count as bad and lost. */
+    /**
+     * Compares the members' delivery orders. A message that no member delivered does not affect this result; it is
+     * counted as bad and lost instead.
+     */
     private String order() {
         boolean differs = tallies.stream().anyMatch(tally -> tallies.stream().anyMatch(other -> differ(tally, other)));
         return differs ? "DIFFERS" : haveSame(tallies, "total") ? "same" : "unfinished";

@@ -3,8 +3,8 @@ package org.consort.benchmarks;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Counts, checks and times what a member delivers. Needs no lock, since a product delivers one message after the other;
- * other threads read {@link #total} first, and then see all that was written before it.
+ * Counts, checks and times the deliveries of one member. No lock is needed, because a product delivers messages one at
+ * a time. Other threads must read {@link #total} first, which makes all earlier writes visible to them.
  */
 final class DeliveryMeter implements ProductAdapter.Sink {
 
@@ -45,7 +45,7 @@ final class DeliveryMeter implements ProductAdapter.Sink {
         }
     }
 
-    /** Messages of all senders. */
+    /** Returns the number of delivered messages from all senders. */
     long total() {
         return total.get();
     }
@@ -62,7 +62,7 @@ final class DeliveryMeter implements ProductAdapter.Sink {
         return log;
     }
 
-    /** From submission to delivery of this member's own messages. */
+    /** Returns the latencies of this member's own messages, from submission to delivery. */
     Latencies latencies() {
         return latencies;
     }

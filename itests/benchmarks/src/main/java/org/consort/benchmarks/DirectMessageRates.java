@@ -37,9 +37,9 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.TransportFactory;
 
 /**
- * Compares direct messages with a raw link of the same transport, between the same two processes:
- * {@code DirectMessageRates TRANSPORT}. The samples of all variants alternate. The raw link neither copies nor
- * acknowledges anything, and both its ends run on the transport's thread.
+ * Compares the rate of direct messages with the rate of a raw link of the same transport, between the same two
+ * processes. Usage: {@code DirectMessageRates TRANSPORT}. The variants are sampled in turn. The raw link neither copies
+ * nor acknowledges anything, and both of its ends run on the transport's thread.
  */
 public final class DirectMessageRates {
 
@@ -98,12 +98,12 @@ public final class DirectMessageRates {
         }
     }
 
-    /** One process. Number 0 answers, and number 1 measures. */
+    /** One of the two processes of the benchmark. Process 0 replies, and process 1 sends and measures. */
     public static final class End {
 
         private End() {}
 
-        /** Takes the transport and the process's number. */
+        /** Runs the process. The arguments are the transport's name and the process's number. */
         public static void main(String[] arguments) throws Exception {
             String transport = arguments[0];
             int number = Integer.parseInt(arguments[1]);
@@ -132,7 +132,7 @@ public final class DirectMessageRates {
         }
     }
 
-    /** A measurement. It ends when everything that it has sent has arrived. */
+    /** One measurement of a message rate. It ends when all messages that it has sent have arrived. */
     private static final class Sample {
         final boolean isStream;
         final long beginNanos = System.nanoTime();
@@ -178,7 +178,7 @@ public final class DirectMessageRates {
         }
     }
 
-    /** A channel with a link in each direction. Process 0 returns small frames and drops large ones. */
+    /** A channel with a link in each direction. Process 0 echoes small frames and discards large frames. */
     private static final class RawLink implements ChannelHandler {
         private final int number;
         private final MemberId peer;

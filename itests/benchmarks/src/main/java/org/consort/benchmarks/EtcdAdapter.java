@@ -16,8 +16,9 @@ import java.util.stream.IntStream;
 import org.consort.processes.Await;
 
 /**
- * etcd as shipped, with its log on disk: each member has a server of the cluster, a process that dies with it, and is a
- * client of that one. It has a map and no messages. The program {@code etcd} has to be installed.
+ * Adapts etcd with its default settings and its log on disk. Each benchmark member starts one server of the etcd
+ * cluster as a child process, which dies with the member, and is a client of that server. The adapter supports the map
+ * workloads but not messages. The program {@code etcd} must be installed.
  */
 final class EtcdAdapter implements ProductAdapter {
 

@@ -18,8 +18,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Rows of etcd, by its gRPC interface. Messages are written field by field: there are two, and no generated code is
- * needed for them.
+ * A map stored in etcd, accessed through etcd's gRPC interface. Only two kinds of request are needed, so they are built
+ * field by field instead of with generated code.
  */
 final class EtcdMap implements ReplicatedMap {
 
@@ -45,7 +45,7 @@ final class EtcdMap implements ReplicatedMap {
         this.channel = channel;
     }
 
-    /** A unary call. */
+    /** Returns the descriptor of the unary gRPC method with this name. */
     static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> method(String name) {
         return MethodDescriptor.<UnknownFieldSet, UnknownFieldSet>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
@@ -55,13 +55,13 @@ final class EtcdMap implements ReplicatedMap {
                 .build();
     }
 
-    /** A numeric field of a message; 0 if it is absent, as Protobuf specifies. */
+    /** Returns a numeric field of a message, or 0 if the field is absent, as Protobuf specifies. */
     static long number(UnknownFieldSet message, int field) {
         List<Long> all = message.getField(field).getVarintList();
         return all.isEmpty() ? 0 : all.get(0);
     }
 
-    /** A nested message. */
+    /** Returns the message nested in this field, or an empty message if the field is absent. */
     static UnknownFieldSet message(UnknownFieldSet outer, int field) {
         List<ByteString> all = outer.getField(field).getLengthDelimitedList();
         return all.isEmpty() ? UnknownFieldSet.getDefaultInstance() : read(all.get(0));
@@ -99,7 +99,7 @@ final class EtcdMap implements ReplicatedMap {
 
             @Override
             public void onCompleted() {
-                // The call has already completed.
+                // Nothing to do: onNext has already completed the future.
             }
         });
         return done::get;

@@ -13,7 +13,7 @@ final class FailureLog {
     private final long[] sent;
     private final AtomicInteger count = new AtomicInteger();
 
-    /** A log that is not used takes no memory. */
+    /** Creates a log. If {@code used} is false, the log records nothing and takes no memory. */
     FailureLog(boolean used) {
         at = new long[used ? LIMIT : 0];
         sent = new long[used ? LIMIT : 0];
@@ -29,9 +29,10 @@ final class FailureLog {
     }
 
     /**
-     * The delivery time of the first message that was sent after the failure.
+     * Returns the delivery time of the first message that was sent after the failure, if one has been delivered.
      *
-     * @param gone when the process was seen to have exited; earlier messages may have passed through it
+     * @param gone the time at which the killed process was seen to have exited; messages sent earlier may still have
+     *     passed through that process
      */
     OptionalLong recovered(long gone) {
         int known = count.get();
@@ -43,12 +44,15 @@ final class FailureLog {
         return OptionalLong.empty();
     }
 
-    /** The longest pause between deliveries that ended after the failure. */
+    /** Returns the longest pause between deliveries that ended after the failure. */
     long gapNanos(long failedAt) {
         return longest(failedAt, Long.MAX_VALUE, 1);
     }
 
-    /** The longest pause between the warm-up and the failure. Pauses up to this length are noise. */
+    /**
+     * Returns the longest pause between deliveries from the end of the warm-up until the failure. Pauses up to this
+     * length are noise.
+     */
     long priorGapNanos(long failedAt) {
         return longest(Long.MIN_VALUE, failedAt, COLD);
     }

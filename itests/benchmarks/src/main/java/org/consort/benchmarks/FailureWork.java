@@ -9,7 +9,7 @@ final class FailureWork {
 
     private static final long POLL_NANOS = 200_000_000;
 
-    /** A second pause may follow the first delivery. */
+    /** How long to keep observing after deliveries resume, because a second pause may follow the first delivery. */
     private static final long AFTERMATH_NANOS = 1_500_000_000;
 
     private static final long LIMIT_MILLIS = 24_000;
@@ -30,7 +30,7 @@ final class FailureWork {
         long killedAt = System.nanoTime();
         members.kill(victim);
         long goneAt = System.nanoTime();
-        // Polling takes CPU time from the survivors.
+        // Wait before the first poll, because polling takes CPU time away from the surviving members.
         Await.sleepUntil(goneAt + POLL_NANOS);
         CpuLoad before = CpuLoad.now(members.processes());
         watch(killedAt, goneAt);

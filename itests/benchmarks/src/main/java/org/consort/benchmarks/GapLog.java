@@ -3,10 +3,10 @@ package org.consort.benchmarks;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** When deliveries paused, and for how long. One writer at a time. */
+/** Records when deliveries paused, and for how long. Only one thread may write at a time. */
 final class GapLog {
 
-    /** Shorter gaps are too frequent to record. */
+    /** The shortest gap that is recorded. Shorter gaps are too frequent to record. */
     static final long MIN_NANOS = 100_000;
 
     private final AtomicInteger count = new AtomicInteger();
@@ -35,7 +35,8 @@ final class GapLog {
     }
 
     /**
-     * The full length of the longest gap that overlaps this interval; 0 if all were shorter than {@link #MIN_NANOS}.
+     * Returns the full length of the longest gap that overlaps this interval, or 0 if all gaps were shorter than
+     * {@link #MIN_NANOS}.
      */
     long longest(long from, long until) {
         int known = count.get();

@@ -32,7 +32,7 @@ final class GroupRun {
     /**
      * Performs the run. Failures inside the group are reported in the result line.
      *
-     * @throws IOException if the group did not come up, or a member failed that was not to be killed
+     * @throws IOException if the group did not start, or a member failed that the workload did not kill
      */
     ResultLine run() throws IOException, InterruptedException {
         folders.create();
@@ -66,7 +66,10 @@ final class GroupRun {
         }
     }
 
-    /** The parameters of the run. Lines with the same prefix are comparable. */
+    /**
+     * Returns the beginning of the result line, which holds the parameters of the run. Lines with the same beginning
+     * are comparable.
+     */
     private ResultLine head() {
         ResultLine line = new ResultLine()
                 .add("peer", plan.product().word())
@@ -150,7 +153,7 @@ final class GroupRun {
                 .addAll(after.since(before, plan.measuredNanos()));
     }
 
-    /** The latency of the slowest sender. */
+    /** Returns the latency percentiles of the sender with the highest median latency. */
     private static ResultLine latency(List<ResultLine> results) {
         ResultLine worst = results.stream()
                 .filter(result -> result.count("timed") > 0)

@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
-/** An embedded member of Hazelcast. It has an {@code IMap} with that map's locks, and no ordered messages. */
+/**
+ * Adapts an embedded Hazelcast member. It offers an {@code IMap} and the map's per-key locks, but no ordered messages.
+ */
 final class HazelcastAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Set.of("backups");

@@ -22,8 +22,8 @@ final class IdleMember {
     private IdleMember() {}
 
     /**
-     * Arguments: the product, the index of the member, the first port, and the number of groups. Prints JOINED, and
-     * waits for the end of its input.
+     * Joins the groups, prints JOINED, and waits until standard input is closed. The arguments are the product, the
+     * member's index, the first port, and the number of groups.
      */
     public static void main(String[] arguments) throws Exception {
         Thread.currentThread().setUncaughtExceptionHandler((main, e) -> System.out.println("FAILED " + e));
@@ -46,7 +46,10 @@ final class IdleMember {
         }
     }
 
-    /** Each product has its own class, because only one is on the class path. */
+    /**
+     * Joins the groups with Consort. Each product's code is in a separate class, because only one product is on the
+     * class path.
+     */
     private static final class OfConsort {
         static void join(int index, int port, int count) throws Exception {
             Node node =
@@ -64,7 +67,9 @@ final class IdleMember {
         }
     }
 
-    /** A channel for each group, with the {@code tcp.xml} that JGroups ships. */
+    /**
+     * Joins the groups with JGroups: one channel for each group, configured by the {@code tcp.xml} that JGroups ships.
+     */
     private static final class OfJGroups {
         static void join(int index, int port, int count) throws Exception {
             System.setProperty("jgroups.bind_addr", "127.0.0.1");
@@ -76,7 +81,7 @@ final class IdleMember {
                 var stack = channel.getProtocolStack();
                 stack.getTransport().setBindPort(first + index);
                 stack.getTransport().getDiagnosticsHandler().setEnabled(false);
-                // The neighbouring ports belong to other groups.
+                // Disable port ranges, because the neighbouring ports belong to other groups.
                 stack.<TCPPING>findProtocol(TCPPING.class).setPortRange(0);
                 stack.<FD_SOCK2>findProtocol(FD_SOCK2.class)
                         .setOffset(2 * count)

@@ -20,8 +20,8 @@ import org.consort.processes.Program;
 import org.consort.spi.Settings;
 
 /**
- * Measures what nodes cost while nobody uses them: processor time, resident memory and threads, including helper
- * processes. Linux only.
+ * Measures the resource usage of idle nodes: processor time, resident memory and threads, including helper processes.
+ * Linux only.
  */
 final class IdleRun {
 
@@ -39,7 +39,7 @@ final class IdleRun {
     }
 
     /**
-     * Reads {@code PEER [k=v...]}.
+     * Parses the arguments {@code PEER [k=v...]}.
      *
      * @throws IllegalArgumentException if the arguments are invalid
      */
@@ -85,7 +85,9 @@ final class IdleRun {
         }
     }
 
-    /** Only the libraries that an application would have, because each open JAR takes memory. */
+    /**
+     * Returns a class path with only the libraries that an application would need, because each open JAR takes memory.
+     */
     private String classPath() {
         String needed = peer.equals("jgroups") ? "jgroups-\\d.*" : "(consort-(?!ratis|aeron)|netty-|slf4j-).*";
         return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
@@ -102,7 +104,7 @@ final class IdleRun {
         awaitHealth(port);
     }
 
-    /** Containers with the settings of {@code docs/reference/etcd.md}. */
+    /** Starts Consort containers with the settings from {@code docs/reference/etcd.md}. */
     private void startContainers(ProcessCluster nodes) throws IOException, InterruptedException {
         Path script = NodeHomes.script();
         int port = RunFolders.freePorts(STORE_NODES + NodeHomes.HTTP_OFFSET / MemberLocation.PORTS);

@@ -8,7 +8,10 @@ import org.jgroups.Message;
 import org.jgroups.Receiver;
 import org.jgroups.util.MessageBatch;
 
-/** JGroups with total order: the shipped TCP stack, with SEQUENCER or SEQUENCER2 where sequencer.xml has it. */
+/**
+ * Adapts JGroups with total order. It uses the shipped TCP stack, with SEQUENCER or SEQUENCER2 inserted at the same
+ * position as in sequencer.xml.
+ */
 final class JGroupsAdapter implements ProductAdapter {
 
     private final JChannel channel;
@@ -18,7 +21,8 @@ final class JGroupsAdapter implements ProductAdapter {
                 new JChannel(new ByteArrayInputStream(stack(sequencer, location).getBytes(StandardCharsets.UTF_8)));
         channel.name("m" + location.index()).setDiscardOwnMessages(false);
         channel.setReceiver(new SinkReceiver(sink));
-        // One after the other: otherwise each bootstraps a group, and they merge only after seconds.
+        // The members connect one at a time. Otherwise each member bootstraps its own group, and merging the groups
+        // takes seconds.
         location.awaitTurn();
         channel.connect("bench" + location.basePort());
         location.passTurn();

@@ -16,7 +16,10 @@ import org.jgroups.raft.Options;
 import org.jgroups.raft.RaftHandle;
 import org.jgroups.raft.StateMachine;
 
-/** jgroups-raft: submissions by RaftHandle.setAsync, deliveries by apply() at every member. */
+/**
+ * Adapts jgroups-raft. Messages are submitted with {@code RaftHandle.setAsync}, and delivered through {@code apply} at
+ * every member.
+ */
 final class JGroupsRaftAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Stream.concat(
@@ -110,7 +113,7 @@ final class JGroupsRaftAdapter implements ProductAdapter {
 
     private record Machine(Sink sink) implements StateMachine {
 
-        // The product's marker for an empty result.
+        // jgroups-raft represents an empty result as null.
         @SuppressWarnings("NullAway")
         @Override
         public byte[] apply(byte[] data, int offset, int length, boolean serialize) {

@@ -7,21 +7,27 @@ import java.util.stream.IntStream;
 import org.consort.processes.Await;
 
 /**
- * The parts of a JGroups configuration that both of its adapters share: what tcp.xml ships with, and the options of a
- * run.
+ * The parts of a JGroups configuration that the JGroups and jgroups-raft adapters share: the settings of the shipped
+ * tcp.xml, adjusted by the options of a run.
  */
 final class JGroupsStack {
 
     static final Set<String> OPTIONS = Set.of("nodelay", "bundler", "vthreads", "credits");
 
-    /** With SLF4J on the class path, JGroups formats every trace message, even if it is not logged. */
+    /**
+     * The JVM flags that make JGroups use the JDK's logger. With SLF4J, JGroups formats every trace message even if it
+     * is not logged.
+     */
     static final List<String> JVM_FLAGS = List.of("-Djgroups.use.jdk_logger=true");
 
     private static final long SETTLING_NANOS = 1_000_000_000;
 
     private JGroupsStack() {}
 
-    /** SEQUENCER sends one message at a time while its view is new: that period is excluded from the measurement. */
+    /**
+     * Waits for a second after a view is installed. SEQUENCER sends only one message at a time while its view is new,
+     * and the measurement must exclude that period.
+     */
     static void settle() {
         Await.sleepUntil(System.nanoTime() + SETTLING_NANOS);
     }
@@ -54,8 +60,8 @@ final class JGroupsStack {
     }
 
     /**
-     * In this order: with UFC below MFC, credits that MFC sends wait for credits of UFC, and the group stalls for
-     * seconds.
+     * Returns the configuration of the flow control protocols. MFC must be below UFC: otherwise MFC's credit messages
+     * wait for UFC credits, and the group stalls for seconds.
      */
     static String credits(MemberLocation location) {
         return """

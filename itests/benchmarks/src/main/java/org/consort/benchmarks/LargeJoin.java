@@ -21,11 +21,13 @@ import org.consort.processes.Await;
 import org.consort.processes.ProcessCluster;
 
 /**
- * How long a join with a large state takes, and what the others notice: {@code LargeJoin region|table PROTOCOL MIB
- * [HEAP_MIB [WRITERS...]]}. Two processes have the state, and the second writes a little of it all the time, in the
- * given number of threads (one by default). For each number of writers, a new process joins five times. The last one is
- * then frozen until it has to rejoin. Each has a heap that is half as large again as the state, by default; the heap is
- * touched beforehand, and collected in short pauses.
+ * Measures how long a join takes when the state is large, and how the join affects the existing members. Usage:
+ * {@code LargeJoin region|table PROTOCOL MIB [HEAP_MIB [WRITERS...]]}.
+ *
+ * <p>Two processes hold the state, and the second one continuously makes small writes from the given number of threads
+ * (one by default). For each number of writers, five new processes join, one after another. The last joiner is then
+ * frozen until it has to rejoin. By default, each process has a heap of 1.5 times the size of the state. The heap is
+ * pre-touched, and garbage collection is tuned for short pauses.
  */
 public final class LargeJoin {
 
@@ -35,21 +37,25 @@ public final class LargeJoin {
     private static final long MILLI = 1_000_000L;
     private static final long RETRY_NANOS = MILLI;
 
-    /** A group that has 1 GiB of state has usually run for long enough that the JIT compiler is idle. */
+    /**
+     * The warm-up time. It is long because a real group with 1 GiB of state has usually run for long enough that the
+     * JIT compiler is idle.
+     */
     private static final long WARM_UP_NANOS = 20_000_000_000L;
 
     private static final long ALONE_NANOS = 5_000_000_000L;
 
     private static final int JOINS = 5;
 
-    /** Longer than any silence that members tolerate. */
+    /** How long the last joiner is frozen. This exceeds every failure detection timeout, so the member is excluded. */
     private static final Duration FROZEN = Duration.ofSeconds(7);
 
     private final List<String> words;
     private final ProcessCluster members = ProcessCluster.onLoopback();
     private final List<File> errors = new ArrayList<>();
     /**
-     * A separate folder: killed members leave files behind, and new members that find them would wait for each other.
+     * A separate data folder for this run. Killed members leave files behind, and new members that found such files
+     * would wait for each other.
      */
     private final RunFolders folders = RunFolders.configured(true);
 
@@ -104,7 +110,10 @@ public final class LargeJoin {
         System.out.println("writers=1 rejoin_ms=" + millisSince(begin) + " " + stop());
     }
 
-    /** The JVM's start is not measured: it touches the whole heap, which takes seconds. */
+    /**
+     * Replaces the previous joiner with a new process, and measures its join. The JVM's start-up is not measured,
+     * because pre-touching the heap takes seconds.
+     */
     private void join(String writers) throws IOException, InterruptedException {
         if (members.size() > 2) {
             members.kill(members.get(2));
@@ -122,7 +131,10 @@ public final class LargeJoin {
         members.get(1).send("WRITE " + writers);
     }
 
-    /** Reports the longest write, and the longest hiccup, which is the part that is due to the machine. */
+    /**
+     * Stops the writers. Returns the longest write time and the machine's longest pause (hiccup), which shows how much
+     * of the write time the machine may have caused.
+     */
     private String stop() throws IOException, InterruptedException {
         return ask(1, "STOP") + " sleeper_ms=" + hiccups.longest() / MILLI;
     }
@@ -131,11 +143,11 @@ public final class LargeJoin {
         return (System.nanoTime() - nanos) / MILLI;
     }
 
-    /** Starts a node that has not joined yet. */
+    /** Starts the process of a node, without letting it join the group yet. */
     private void launch() throws IOException, InterruptedException {
         int heap = words.size() > 3 ? Integer.parseInt(words.get(3)) : Integer.parseInt(words.get(2)) * 3 / 2;
         List<String> arguments = new ArrayList<>(words.subList(0, 3));
-        // Each joiner has a new name, because the group delays a node that fails repeatedly.
+        // Each joiner gets a new name, because the group delays the join of a node that has failed repeatedly.
         arguments.add(String.valueOf(errors.size()));
         File error = File.createTempFile("large-join-" + members.size() + "-", ".err");
         errors.add(error);
@@ -176,13 +188,13 @@ public final class LargeJoin {
             }
         }
 
-        /** The longest wake-up delay since the last call, in nanoseconds. */
+        /** Returns the longest wake-up delay since the last call, in nanoseconds. */
         long longest() {
             return longestNanos.getAndSet(0);
         }
     }
 
-    /** One of the processes. */
+    /** The main class of each member process of this benchmark. */
     static final class LargeMember {
 
         private final Group group;
@@ -200,7 +212,10 @@ public final class LargeJoin {
             this.state = state;
         }
 
-        /** Arguments: kind, protocol, mebibytes, number. */
+        /**
+         * Runs the member. The arguments are the kind of state, the protocol, the state's size in mebibytes, and the
+         * member's number.
+         */
         public static void main(String[] arguments) throws Exception {
             PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
             BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));

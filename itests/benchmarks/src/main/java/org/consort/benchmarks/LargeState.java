@@ -21,7 +21,7 @@ interface LargeState {
 
     int MEBIBYTE = 1 << 20;
 
-    /** The state of this kind at one member: {@code region} or {@code table}. */
+    /** Returns this member's access to a state of the given kind, which is {@code region} or {@code table}. */
     static LargeState of(String kind, Group group, int mebibytes) {
         return switch (kind) {
             case "region" -> new OfMemory(group.get(Memory.class), mebibytes);
@@ -36,10 +36,16 @@ interface LargeState {
     /** Writes a small part, selected by the number, and waits for the write to complete. */
     void touch(long number);
 
-    /** How many mebibytes this member has, once it has everything that was acknowledged to anybody. */
+    /**
+     * Waits until this member has applied all writes that were acknowledged at any member, and returns the size of its
+     * state in mebibytes.
+     */
     long size();
 
-    /** A region. Each touch is an addition, and touches cycle through the chunks. */
+    /**
+     * A state stored in a replicated memory region. Each {@code touch} adds 1 to a number in one chunk, and successive
+     * calls cycle through the chunks.
+     */
     record OfMemory(Memory memory, int mebibytes) implements LargeState {
 
         private static final String NAME = "large";
@@ -69,7 +75,7 @@ interface LargeState {
         }
     }
 
-    /** A table of rows of 1 KiB; a touch writes one. */
+    /** A state stored in a database table with rows of 1 KiB. Each {@code touch} writes one row. */
     record OfDatabase(Database database, int mebibytes) implements LargeState {
 
         private static final String NAME = "large";
@@ -97,7 +103,8 @@ interface LargeState {
 
         @Override
         public void touch(long number) {
-            // Visits distant rows, and eventually all of them, because the factor and the row count are coprime.
+            // Successive numbers select rows that are far apart. Every row is selected eventually, because the factor
+            // and the row count are coprime.
             long row = number * 65_537 % ((long) mebibytes * ROWS);
             database.put(NAME, Key.of(row), new byte[ROW]).join();
         }

@@ -15,7 +15,7 @@ final class Latencies {
     private final Histogram others = histogram();
     private volatile Histogram current = others;
 
-    /** Returns an empty histogram with the same range. */
+    /** Returns an empty histogram with the range and precision that this class uses. */
     static Histogram histogram() {
         return new Histogram(MAX_NANOS, 3);
     }
@@ -32,7 +32,10 @@ final class Latencies {
         current.recordValue(Math.min(Math.max(0, nanos), MAX_NANOS));
     }
 
-    /** Read this only after observing a later write of the recording thread. */
+    /**
+     * Returns the histogram of the measured operations. To see its contents, the caller must first read a volatile
+     * value that the recording thread wrote afterwards.
+     */
     Histogram measured() {
         return measured;
     }

@@ -40,7 +40,7 @@ final class MapBenchmarkMember {
                 .toList();
     }
 
-    /** Carries out the commands that {@link MemberProcesses} describes. */
+    /** Executes the commands from standard input, which {@link MemberProcesses} describes. */
     void runCommands() throws IOException {
         out.println("READY");
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -81,8 +81,8 @@ final class MapBenchmarkMember {
     }
 
     /**
-     * "sent" counts the keys with an acknowledged write, "own" those that still have it, and "total" all writes that
-     * were applied to rows.
+     * Returns the counters for the final check. "sent" counts the keys with an acknowledged write, "own" counts the
+     * keys whose row reflects that write, and "total" counts all writes that were applied to rows.
      */
     private ResultLine tally() {
         boolean done = clients.stream().allMatch(MapClient::isOver);

@@ -11,8 +11,8 @@ import org.consort.processes.Await;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thread that makes one request to a map after the other, on separate keys in turn, and waits for the oldest
- * request when as many are in flight as the plan allows. It remembers the last write of each key that was acknowledged.
+ * A thread that sends requests to a map, cycling through its own keys. When the plan's maximum number of requests is in
+ * flight, the thread waits for the oldest request. It remembers the last acknowledged write of each key.
  */
 final class MapClient {
 
@@ -46,7 +46,7 @@ final class MapClient {
         this.size = plan.size();
         this.inFlight = new PendingRequest[plan.window()];
         Arrays.fill(inFlight, NOTHING);
-        // Each key has one request in flight.
+        // Use at least as many keys as the window allows requests, so that each key has at most one request in flight.
         int keys = Math.max(KEYS, plan.window());
         this.firstKey = number * keys;
         this.versions = new long[keys];
@@ -54,7 +54,7 @@ final class MapClient {
         Arrays.fill(acknowledged, -1);
     }
 
-    /** Starts at this time. */
+    /** Starts the client's thread, which begins to send requests at the given time. */
     void start(long startNanos) {
         Daemons.start(() -> run(startNanos), "client-" + firstKey / versions.length);
     }
@@ -64,7 +64,7 @@ final class MapClient {
         running = false;
     }
 
-    /** Whether all its requests are done. */
+    /** Returns true if the client has stopped and all its requests have completed. */
     boolean isOver() {
         return over;
     }
@@ -77,17 +77,17 @@ final class MapClient {
         return refused.get();
     }
 
-    /** Read {@link #done} first. */
+    /** Returns the recorded latencies. Call {@link #done} first, to make the client thread's writes visible. */
     Latencies latencies() {
         return latencies;
     }
 
-    /** How many keys have an acknowledged write. */
+    /** Returns the number of keys that have an acknowledged write. */
     long written() {
         return Arrays.stream(acknowledged).filter(number -> number >= 0).count();
     }
 
-    /** How many of those keys have that write, or a later one. */
+    /** Returns the number of keys whose row holds the last acknowledged write of that key, or a later write. */
     long found(SortedMap<Integer, Row> rows) {
         long found = 0;
         for (int i = 0; i < acknowledged.length; i++) {

@@ -11,16 +11,16 @@ import org.consort.processes.HostNetwork;
 /**
  * A member's index, ports and folder.
  *
- * @param index from 0
- * @param members how many there are
- * @param basePort the first port of all that the run may use
- * @param folder empty at start, this member's own; its siblings have the same parent
+ * @param index the member's index, starting at 0
+ * @param members the number of members
+ * @param basePort the first of the ports that the run may use
+ * @param folder this member's own folder, which is initially empty; the folders of all members have the same parent
  * @param options the command-line options
  * @param isolated whether each member has its own {@link HostNetwork network namespace}
  */
 record MemberLocation(int index, int members, int basePort, Path folder, Options options, boolean isolated) {
 
-    /** Ports that each member has. */
+    /** The number of ports reserved for each member. */
     static final int PORTS = 10;
 
     /** The IP address of a member. */
@@ -33,29 +33,32 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
         return host(index);
     }
 
-    /** The {@code host:port} of a member for one of ten purposes. */
+    /** Returns a member's {@code host:port} address for a slot, which selects one of the member's ten ports. */
     String address(int member, int slot) {
         return host(member) + ":" + port(member, slot);
     }
 
-    /** The port of a member for one of ten purposes. */
+    /** Returns a member's port for a slot, which selects one of the member's ten ports. */
     int port(int member, int slot) {
         return basePort + member * PORTS + slot;
     }
 
-    /** A port of this member. */
+    /** Returns this member's port for a slot. */
     int port(int slot) {
         return port(index, slot);
     }
 
-    /** True if the shortest sane failure detection is wanted in place of the product's default. */
+    /**
+     * Returns true if the run asks for the shortest reasonable failure detection timeouts instead of the product's
+     * defaults.
+     */
     boolean fastDetection() {
         return options.text("fd", "default").equals("fast");
     }
 
     /**
-     * Waits until the members before this one have passed their turn: for products that merge slowly if all start at
-     * once.
+     * Waits until the previous member has called {@code passTurn}. Members start one at a time for products that merge
+     * slowly if all members start at once.
      */
     void awaitTurn() {
         if (index > 0) {
@@ -63,7 +66,10 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
         }
     }
 
-    /** Waits for a step of the startup. All members may wait at once, so they check less often in a large group. */
+    /**
+     * Waits until a start-up condition holds. All members may be polling at the same time, so the polling interval
+     * grows with the size of the group.
+     */
     void await(String what, Callable<Boolean> condition) {
         Await.until(Duration.ofSeconds(120), Duration.ofMillis(4L * members), what, condition);
     }

@@ -44,7 +44,7 @@ final class MemberProcesses implements AutoCloseable {
         this.folders = folders;
     }
 
-    /** Returns when the group is complete. */
+    /** Starts all member processes, and waits until all of them have joined the group. */
     static MemberProcesses start(RunPlan plan, RunFolders folders) throws IOException, InterruptedException {
         MemberProcesses processes = new MemberProcesses(
                 folders, plan.isIsolated() ? ProcessCluster.inNamespaces(plan.members()) : ProcessCluster.onLoopback());
@@ -94,7 +94,10 @@ final class MemberProcesses implements AutoCloseable {
                 .errorsTo(Files.writeString(folders.logs().resolve(name + ".err"), ""));
     }
 
-    /** A JVM with the flags that all measured products need. Empties the file for its standard error. */
+    /**
+     * Returns the command for a JVM with the flags that all measured products need. Truncates the file that receives
+     * its standard error.
+     */
     static Program jvm(Class<?> main, List<String> ownFlags, List<String> arguments, File errors) throws IOException {
         return Program.java(withCommonFlags(ownFlags), main, arguments)
                 .errorsTo(Files.writeString(errors.toPath(), ""));
@@ -126,7 +129,7 @@ final class MemberProcesses implements AutoCloseable {
         members.nodes().forEach(member -> member.send(command));
     }
 
-    /** Sends a command to all members, and returns the responses that begin with it. */
+    /** Sends a command to all members, and returns each member's response, which begins with the command's name. */
     List<String> ask(String command) throws IOException, InterruptedException {
         sendToAll(command);
         return await(command);
@@ -138,12 +141,12 @@ final class MemberProcesses implements AutoCloseable {
         return await(command);
     }
 
-    /** The next answer of one member that begins with this word. */
+    /** Waits for one member's next response that begins with this word, and returns it. */
     String await(int member, String word, Duration limit) throws IOException, InterruptedException {
         return members.get(member).await(word, limit);
     }
 
-    /** Each member's next response that begins with this word. */
+    /** Waits for each member's next response that begins with this word, and returns the responses. */
     List<String> await(String word) throws IOException, InterruptedException {
         List<String> answers = new ArrayList<>();
         for (NodeProcess member : members.nodes()) {
@@ -168,7 +171,7 @@ final class MemberProcesses implements AutoCloseable {
         return members.network();
     }
 
-    /** How long members' JVMs were stopped between two moments; of live members only. */
+    /** Returns how long the JVMs of the live members were stopped at safepoints between the two times. */
     ResultLine stopped(long fromNanos, long untilNanos) throws IOException {
         return Safepoints.between(safepoints, fromNanos, untilNanos);
     }
@@ -178,7 +181,7 @@ final class MemberProcesses implements AutoCloseable {
         return members.processes();
     }
 
-    /** Kills all and removes their data. */
+    /** Kills all members and deletes their data. */
     @Override
     public void close() {
         members.close();

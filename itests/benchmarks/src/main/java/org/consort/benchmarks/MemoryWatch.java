@@ -44,7 +44,7 @@ final class MemoryWatch {
         resident.add(resident());
     }
 
-    /** In mebibytes; 0 if the system does not report it. */
+    /** Returns the resident set size in mebibytes, or 0 if the system does not report it. */
     private static long resident() {
         try {
             return status(ProcessHandle.current(), "VmRSS:") / 1024;
@@ -53,7 +53,7 @@ final class MemoryWatch {
         }
     }
 
-    /** A number from the status that Linux reports for a process. Sizes are in KiB. */
+    /** Returns a numeric field of the process's status file in Linux's {@code /proc}. Sizes are in KiB. */
     static long status(ProcessHandle process, String field) throws IOException {
         return Files.readAllLines(Path.of("/proc/" + process.pid() + "/status")).stream()
                 .filter(line -> line.startsWith(field))

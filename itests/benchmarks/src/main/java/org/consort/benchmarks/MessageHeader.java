@@ -4,7 +4,10 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** The header of every message: sequence number (8), send time (8), sender (4), padding (4). */
+/**
+ * The header of every message. Its fields, with their sizes in bytes, are the sequence number (8), send time (8),
+ * sender (4) and padding (4).
+ */
 final class MessageHeader {
 
     static final int HEADER = 24;

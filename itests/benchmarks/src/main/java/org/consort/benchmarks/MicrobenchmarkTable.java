@@ -13,12 +13,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Compares the microbenchmark results of this checkout and of an earlier commit, which ran alternately. Files are JMH's
- * CSV, {@code now-1.csv}, {@code base-1.csv}, {@code now-2.csv} and so on.
+ * Compares the microbenchmark results of this checkout with those of an earlier commit. The two versions were run in
+ * alternating rounds, and the results are JMH's CSV files {@code now-1.csv}, {@code base-1.csv}, {@code now-2.csv} and
+ * so on.
  */
 public final class MicrobenchmarkTable {
 
-    /** A benchmark has regressed if its median is slower by more than this, and it is slower in every round. */
+    /**
+     * The tolerated ratio of new time to old time. A benchmark has regressed if its median ratio exceeds this value and
+     * it is slower in every round.
+     */
     private static final double TOLERATED = 1.1;
 
     private static final String MEMORY = "gc.alloc.rate.norm";
@@ -42,7 +46,7 @@ public final class MicrobenchmarkTable {
         }
     }
 
-    /** Prints the results in a folder. Exits with 1 if something has become slower. */
+    /** Prints a comparison of the results in the given folder. Exits with 1 if a benchmark has become slower. */
     public static void main(String[] arguments) {
         try {
             Path folder = Path.of(arguments[0]);
@@ -54,7 +58,7 @@ public final class MicrobenchmarkTable {
         }
     }
 
-    /** A line for each benchmark; those that have become slower end with {@code SLOWER}. */
+    /** Returns a line for each benchmark. The line ends with {@code SLOWER} if the benchmark has regressed. */
     static List<String> compare(Path folder) throws IOException {
         MicrobenchmarkTable now = new MicrobenchmarkTable(folder, "now");
         MicrobenchmarkTable base = new MicrobenchmarkTable(folder, "base");

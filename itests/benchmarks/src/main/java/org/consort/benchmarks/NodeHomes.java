@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.consort.processes.Program;
 
-/** Creates homes for containers of the distribution as it is shipped. */
+/** Creates home directories for containers that run the shipped distribution. */
 final class NodeHomes {
 
     /** The offset of the API's port from the group's port, as {@code consort create} sets it. */
@@ -13,7 +13,7 @@ final class NodeHomes {
 
     private NodeHomes() {}
 
-    /** The command of the built distribution. */
+    /** Returns the path of the script {@code bin/consort} in the built distribution. */
     static Path script() throws IOException {
         Path distribution = Path.of(System.getProperty("bench.distribution", ""));
         if (!Files.isExecutable(distribution.resolve("bin/consort"))) {
@@ -23,7 +23,7 @@ final class NodeHomes {
         return distribution.resolve("bin/consort");
     }
 
-    /** Creates a home. The node has the name of that folder. */
+    /** Creates a container's home directory. The node is named after the directory. */
     static void create(Path script, Path home, int port, int seedPort) throws IOException, InterruptedException {
         Program.of(
                         script,
@@ -38,7 +38,7 @@ final class NodeHomes {
                         home)
                 .run()
                 .expect(0);
-        // The other products run without encryption, too.
+        // Disable encryption, because the other products also run without it.
         Path group = home.resolve("etc/org.consort.group-main.cfg");
         Files.writeString(group, Files.readString(group).replaceAll("(?m)^security = .*", "security = none"));
     }

@@ -45,9 +45,10 @@ import org.consort.processes.NodeProcess;
 import org.consort.processes.ProcessCluster;
 
 /**
- * Operations per second of the distributed objects: {@code ObjectThroughput ring|quorum|durable
+ * Measures the operations per second of the distributed objects. Usage: {@code ObjectThroughput ring|quorum|durable
  * [lock|counter|id|queue|put|put-async|put-all|transaction|merge|permit|topic:CALLERS]...}. Three processes form a
- * group over TCP, and share the calling threads. {@code durable} is {@code quorum} with its log on disk.
+ * group over TCP, and the calling threads are divided among them. {@code durable} is {@code quorum} with its log on
+ * disk.
  *
  * <p>A caller of {@code put-async} keeps 1,024 puts in progress. An operation of {@code put-all} writes 2,000 entries,
  * and {@code transaction} writes the same entries with one transaction of the database.
@@ -135,7 +136,9 @@ public final class ObjectThroughput {
 
         private Member() {}
 
-        /** Takes the protocol, the member's number, and the directory for a durable log. */
+        /**
+         * Runs the member. The arguments are the protocol, the member's number, and the directory for a durable log.
+         */
         public static void main(String[] arguments) throws Exception {
             int number = Integer.parseInt(arguments[1]);
             NodeSettings node =
@@ -192,8 +195,8 @@ public final class ObjectThroughput {
         }
 
         /**
-         * The operation of each caller. All callers use the same object, but each has its own lock, and its own key to
-         * put.
+         * Returns a function that maps a caller's number to its operation. All callers use the same object, except that
+         * each caller has its own lock and puts its own key.
          */
         private static IntFunction<Callable<?>> operations(Group group, String kind) {
             DistributedCounter counter = DistributedCounter.of(group, "counter");
@@ -226,7 +229,10 @@ public final class ObjectThroughput {
             };
         }
 
-        /** Each operation waits for the oldest put, and starts another with the same key. */
+        /**
+         * Returns an operation that starts an asynchronous put. When the limit of puts in progress is reached, it first
+         * waits for the oldest put, whose key it then reuses.
+         */
         private static Callable<?> putAsync(DistributedMap<Integer, Long> map, int caller) {
             Deque<CompletableFuture<?>> inProgress = new ArrayDeque<>();
             AtomicLong count = new AtomicLong();
@@ -248,7 +254,10 @@ public final class ObjectThroughput {
             return Executors.callable(() -> map.putAll(entries));
         }
 
-        /** Writes the rows of {@link #putAll} to the map's table. They are encoded only once. */
+        /**
+         * Returns an operation that writes the same rows as {@link #putAll} to the map's table in one transaction. The
+         * rows are encoded only once.
+         */
         private static Callable<?> transaction(Group group, DistributedMap<Integer, Long> map) {
             map.putAll(bulkEntries());
             Database database = group.get(Database.class);

@@ -8,14 +8,14 @@ import java.util.Map;
 /**
  * The {@code key=value} arguments of a command line.
  *
- * @param words in the order given
+ * @param words the values by key, in command-line order
  */
 record Options(Map<String, String> words) {
 
     /**
      * Parses arguments.
      *
-     * @throws IllegalArgumentException if one has no {@code =}
+     * @throws IllegalArgumentException if an argument has no {@code =}
      */
     static Options of(Collection<String> arguments) {
         Map<String, String> words = new LinkedHashMap<>();
@@ -30,9 +30,9 @@ record Options(Map<String, String> words) {
     }
 
     /**
-     * Returns these options.
+     * Checks that only the given keys are used, and returns these options.
      *
-     * @throws IllegalArgumentException if there is one that is not among the keys
+     * @throws IllegalArgumentException if an option has any other key
      */
     Options only(String... keys) {
         for (String key : words.keySet()) {
@@ -48,7 +48,7 @@ record Options(Map<String, String> words) {
         return words.getOrDefault(key, whenAbsent);
     }
 
-    /** A number that is not negative. */
+    /** Returns the option's value as a non-negative number, or the default if the option is absent. */
     long number(String key, long whenAbsent) {
         String text = words.get(key);
         if (text == null) {

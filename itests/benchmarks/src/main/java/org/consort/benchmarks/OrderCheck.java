@@ -4,12 +4,16 @@ import java.util.Arrays;
 import java.util.StringJoiner;
 
 /**
- * Checks whether each sender's messages come once and in its order, and keeps a hash over all of them by which members
- * compare their orders. One thread at a time; others read what a later volatile write of that thread has published.
+ * Checks that each sender's messages are delivered exactly once and in the order sent. Also computes a hash over all
+ * messages, with which members compare their delivery orders. Only one thread may write at a time; other threads see
+ * the results after a later volatile write by that thread.
  */
 final class OrderCheck {
 
-    /** Members compare their hashes at each multiple of this, so their runs may end at different positions. */
+    /**
+     * The number of messages between two marks, at which the hash is recorded. Members compare the hashes at the marks,
+     * so they need not have delivered the same number of messages.
+     */
     static final int MARK_EVERY = 50_000;
 
     private static final int MARKS = 4096;
@@ -66,7 +70,7 @@ final class OrderCheck {
         return hash;
     }
 
-    /** The hashes at each mark so far, with a comma after each. */
+    /** Returns the hash at each mark so far, with a comma after each hash. */
     String marks(long counted) {
         StringJoiner joiner = new StringJoiner(",", "", ",").setEmptyValue("");
         for (int i = 0; i < Math.min(counted / MARK_EVERY, MARKS); i++) {

@@ -16,7 +16,10 @@ enum Product {
             ConsortApiAdapter::new,
             true,
             Set.of("policy", "bootstrap", "protocol", "jar", "slow", "transport", "security")),
-    /** No ordering: the upper bound for a ring protocol on this machine. */
+    /**
+     * A ring that only forwards messages and does not order them. It shows the upper bound for a ring protocol on this
+     * machine.
+     */
     RING("ring", RingAdapter::new, false, Set.of()),
     JGROUPS_SEQUENCER("jgroups-tcp", JGroupsAdapter.with("SEQUENCER"), true, JGroupsStack.OPTIONS),
     JGROUPS_SEQUENCER2("jgroups-tcp-seq2", JGroupsAdapter.with("SEQUENCER2"), true, JGroupsStack.OPTIONS),
@@ -59,17 +62,23 @@ enum Product {
         return factory;
     }
 
-    /** False for a bare forwarder: only the order of each sender is checked. */
+    /**
+     * Returns true if the product orders messages totally. For a product that only forwards messages, only the order
+     * per sender is checked.
+     */
     boolean ordersTotally() {
         return ordersTotally;
     }
 
-    /** False if it has a map and nothing else. */
+    /** Returns true if the product can send messages, and false if it only offers a map. */
     boolean hasMessages() {
         return this != ZOOKEEPER && this != ETCD && this != HAZELCAST;
     }
 
-    /** Consort's settings are passed through unchanged, because it validates them itself. */
+    /**
+     * Returns true if the product accepts this option. For Consort, every key with a dot is accepted, because Consort
+     * validates its own settings.
+     */
     boolean knows(String option) {
         return options.contains(option) || (isConsort() && option.indexOf('.') > 0);
     }
@@ -78,7 +87,10 @@ enum Product {
         return word.startsWith("consort");
     }
 
-    /** Messages outstanding at each sender: the best of a short sweep on two cores. */
+    /**
+     * Returns how many messages of this size each sender keeps in flight. The values were the best in a short parameter
+     * sweep on two cores.
+     */
     int window(int size) {
         if (size < BIG_MESSAGE) {
             return WINDOW;

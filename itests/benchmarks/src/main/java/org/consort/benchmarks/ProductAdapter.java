@@ -9,22 +9,26 @@ interface ProductAdapter extends AutoCloseable {
     /**
      * Multicasts a message to all members, including this one. May block for flow control.
      *
-     * @throws Exception if it was refused and will certainly not be delivered: the driver submits the same message
-     *     again
+     * @throws Exception if the message was rejected and will certainly not be delivered; the driver then submits the
+     *     same message again
      */
     void submit(byte[] message) throws Exception;
 
     /**
-     * Whether this member is the coordinator, sequencer or leader now: the one that is killed by the work {@code fail}.
+     * Returns true if this member is currently the coordinator, sequencer or leader. By default, the workload
+     * {@code fail} kills that member.
      */
     boolean isLeader();
 
-    /** Whether this member is the one that joined last. False at all members if the product does not report it. */
+    /**
+     * Returns true if this member joined last. Returns false at all members if the product does not report the join
+     * order.
+     */
     default boolean isYoungest() {
         return false;
     }
 
-    /** The large state that the options ask for, if they do. */
+    /** Returns the large state that the run's options request, or empty if they request none. */
     default Optional<LargeState> largeState() {
         return Optional.empty();
     }
@@ -34,13 +38,17 @@ interface ProductAdapter extends AutoCloseable {
         return false;
     }
 
-    /** The map that the product itself offers; without one, the driver makes a map over messages. */
+    /**
+     * Returns the product's own replicated map, if it has one. Otherwise, the driver builds a map on top of the
+     * product's messages.
+     */
     default Optional<ReplicatedMap> map() throws Exception {
         return Optional.empty();
     }
 
     /**
-     * A small write to a replicated object, which waits for its outcome, if the product has one besides its messages.
+     * Returns an operation that makes a small write to a replicated object and waits for the outcome. Returns empty if
+     * the product offers no such object.
      */
     default Optional<Runnable> smallWrite() {
         return Optional.empty();
@@ -55,12 +63,15 @@ interface ProductAdapter extends AutoCloseable {
         throw new UnsupportedOperationException("this product can't");
     }
 
-    /** The product's own counters of reactions to failures, real or not, by result key. */
+    /**
+     * Returns the product's own counts of its reactions to real or suspected failures, such as elections. The keys are
+     * those of the result line.
+     */
     default Map<String, Long> disruptions() {
         return Map.of();
     }
 
-    /** The delivery pauses during protocol changes, as the product itself reports them. */
+    /** Returns the delivery pauses during protocol changes, as the product itself reports them. */
     default String pauses() {
         return "unknown";
     }
@@ -72,7 +83,7 @@ interface ProductAdapter extends AutoCloseable {
     @FunctionalInterface
     interface Sink {
 
-        /** The bytes are borrowed for the call. */
+        /** Receives one message. The buffer is valid only during the call. */
         void deliver(byte[] buffer, int offset, int length);
     }
 
@@ -80,7 +91,7 @@ interface ProductAdapter extends AutoCloseable {
     @FunctionalInterface
     interface Factory {
 
-        /** Returns when all members are in the group and a leader is known. */
+        /** Joins the group, and waits until all members have joined and a leader is known. */
         ProductAdapter join(MemberLocation location, Sink sink) throws Exception;
     }
 }

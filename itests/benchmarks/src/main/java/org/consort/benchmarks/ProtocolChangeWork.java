@@ -9,8 +9,8 @@ import org.consort.processes.Await;
 
 /**
  * The workload that changes the protocol repeatedly under full load, and measures how long deliveries pause at each
- * member. As a baseline, it measures the pauses in equally long spans just before the changes: on few cores, those are
- * not zero.
+ * member. As a baseline, it measures the pauses in equally long time spans just before the changes, because deliveries
+ * pause even without a change on a machine with few cores.
  */
 final class ProtocolChangeWork {
 
@@ -29,7 +29,7 @@ final class ProtocolChangeWork {
         int times = Math.toIntExact(plan.options().number("switches", 100));
         long restMillis = plan.options().number("rest", 50);
         Await.sleepUntil(start + plan.warmNanos());
-        // An even number, so that the group is back on the protocol that it began with.
+        // Warm up with an even number of changes, so that the group ends up on its initial protocol.
         int first = Math.toIntExact(plan.options().number("before", 200) / 2 * 2);
         if (first > 0) {
             change(first, restMillis);
@@ -60,7 +60,7 @@ final class ProtocolChangeWork {
         return ResultLine.parse(members.await(0, "SWITCHED", EACH.multipliedBy(times + 1L)));
     }
 
-    /** As many spans of this length as fit, but at least one. */
+    /** Divides the interval into as many spans of this length as fit. Returns the whole interval if no span fits. */
     private static List<TimeSpan> baselineSpans(long from, long until, long length) {
         List<TimeSpan> spans = new ArrayList<>();
         for (long at = from; at + length <= until; at += length) {
@@ -69,7 +69,7 @@ final class ProtocolChangeWork {
         return spans.isEmpty() ? List.of(new TimeSpan(from, until)) : spans;
     }
 
-    /** For each span the longest gap at any member, in microseconds. */
+    /** Returns, for each span, the longest gap between deliveries at any member, in microseconds. */
     private long[] longest(List<TimeSpan> spans) throws IOException, InterruptedException {
         long[] longest = new long[spans.size()];
         for (String answer : members.ask("GAPS", TimeSpan.write(spans))) {
@@ -91,7 +91,7 @@ final class ProtocolChangeWork {
                 .add(name + "_max_ms", at(sorted, 1), 1);
     }
 
-    /** The given quantile of the values. */
+    /** Returns the given quantile of the sorted values, converted from microseconds to milliseconds. */
     private static double at(long[] sorted, double part) {
         return sorted[Math.max(0, (int) Math.ceil(part * sorted.length) - 1)] / 1e3;
     }

@@ -18,7 +18,8 @@ final class ProtocolChanges {
     }
 
     /**
-     * Alternates between the two protocols. The span of a change lasts from its proposal to the next one.
+     * Alternates between the two protocols. The time span recorded for a change lasts from its proposal until the
+     * proposal of the next change.
      *
      * @throws Exception if a change fails, which invalidates the measurement
      */

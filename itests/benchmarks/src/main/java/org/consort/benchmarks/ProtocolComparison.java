@@ -40,7 +40,7 @@ final class ProtocolComparison {
     private final Path output;
 
     /**
-     * Reads {@code [PROTOCOL|JAR...] [k=v...]}.
+     * Parses the arguments {@code [PROTOCOL|JAR...] [k=v...]}.
      *
      * @throws IllegalArgumentException if the arguments are invalid
      */
@@ -53,7 +53,7 @@ final class ProtocolComparison {
         seed = options.number("seed", 1);
         output = Path.of(
                 options.text("out", folders.logs().resolveSibling("comparison").toString()));
-        // Rejects a bad time now, and not after the simulation.
+        // Parse the durations now, so that an invalid value is rejected before the simulation runs.
         options.number("warm", 0);
         options.number("meas", 0);
         Set<String> names = new LinkedHashSet<>(BASELINES);
@@ -93,14 +93,14 @@ final class ProtocolComparison {
     }
 
     /**
-     * Runs both parts.
+     * Runs the comparison in the simulator, and then with real processes.
      *
      * @throws IllegalStateException if a protocol loses messages, or violates another property
      * @throws IOException if a group does not start, or a file can't be written
      */
     void run(PrintStream out) throws IOException, InterruptedException {
         Files.createDirectories(output);
-        // Results of an earlier run must not pass for results of this run.
+        // Delete the results of an earlier run, so that they cannot be mistaken for results of this run.
         for (String file : FILES) {
             Files.deleteIfExists(output.resolve(file));
         }

@@ -3,8 +3,8 @@ package org.consort.benchmarks;
 import java.util.SortedMap;
 
 /**
- * A map that is replicated at every member. Many threads use it at once, each with its own keys. A method that makes a
- * request throws if the request is certainly not carried out.
+ * A map that is replicated at every member. Many threads use it concurrently, each with its own keys. A method that
+ * starts a request throws an exception if the request will certainly not be executed.
  */
 interface ReplicatedMap {
 
@@ -16,26 +16,26 @@ interface ReplicatedMap {
         return put(key, value);
     }
 
-    /** Writes a row if it has this version; 0 means that it must not exist. */
+    /** Writes a row if it has the given version. Version 0 means that the row must not exist. */
     Request replace(int key, long version, byte[] value) throws Exception;
 
-    /** Locks a row, and unlocks it as soon as the caller has learned that it is locked. */
+    /** Locks a row. Awaiting the returned request waits for the lock and then unlocks the row at once. */
     default Request lockAndUnlock(int key) {
         throw new UnsupportedOperationException("this product can't lock");
     }
 
-    /** Reads a row linearizably: with everything that was acknowledged before. */
+    /** Reads a row linearizably, so the read sees every write that was acknowledged before it began. */
     default Request read(int key) {
         throw new UnsupportedOperationException("this product has no linearizable reads");
     }
 
-    /** This member's replica as it is now. */
+    /** Returns the current rows of this member's replica. */
     SortedMap<Integer, Row> rows();
 
     /**
      * A row.
      *
-     * @param version greater with each write of the row
+     * @param version a number that increases with each write of the row
      */
     record Row(long version, byte[] value) {}
 
@@ -43,10 +43,10 @@ interface ReplicatedMap {
     @FunctionalInterface
     interface Request {
         /**
-         * Waits until it is done.
+         * Waits until the request has completed.
          *
-         * @return the version that the row has now
-         * @throws Exception if it failed, or its outcome is unknown
+         * @return the row's version after the request
+         * @throws Exception if the request failed, or its outcome is unknown
          */
         long await() throws Exception;
     }

@@ -21,7 +21,7 @@ final class ResultLine {
         return line;
     }
 
-    /** A value must not contain spaces. */
+    /** Adds a key with its value. Whitespace in the value is replaced by underscores. */
     ResultLine add(String key, Object value) {
         words.put(key, value.toString().replaceAll("\\s+", "_"));
         return this;

@@ -6,9 +6,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Result lines with the same keys, as a table whose header has the keys.
+ * Formats result lines that have the same keys as a table, with the keys as column headers.
  *
- * @param rows at least one; no value contains a comma
+ * @param rows the result lines; there must be at least one, and no value may contain a comma
  */
 record ResultTable(List<ResultLine> rows) {
 
@@ -16,7 +16,7 @@ record ResultTable(List<ResultLine> rows) {
         return cells().stream().map(row -> String.join(",", row) + "\n").collect(Collectors.joining());
     }
 
-    /** The first column is aligned left, and the others right. */
+    /** Returns the table as plain text. The first column is left-aligned, and the other columns are right-aligned. */
     String text() {
         List<List<String>> cells = cells();
         int[] widths = IntStream.range(0, cells.get(0).size())

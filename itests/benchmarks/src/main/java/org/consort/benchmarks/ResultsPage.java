@@ -130,26 +130,26 @@ final class ResultsPage {
     private record Column(String title, String key) {}
 
     private enum Kind {
-        /** Three members, as fast as they can. */
+        /** Runs in which three members send as fast as they can. */
         PLAIN,
-        /** With a log on disk; only durable writes are acknowledged. */
+        /** Runs with a log on disk, in which a write is acknowledged only when it is durable. */
         DURABLE,
-        /** At a fixed rate. */
+        /** Runs in which the members send at a fixed rate. */
         PACED,
-        /** Another number of members. */
+        /** Runs with a group size other than three. */
         SCALED,
 
-        /** Over links with delay and loss. */
+        /** Runs over links with delay and packet loss. */
         LOSSY,
-        /** The same at a fixed rate. */
+        /** Runs at a fixed message rate over links with delay and packet loss. */
         LOSSY_PACED,
-        /** Over links of 100 Mbit/s. */
+        /** Runs over links that are limited to 100 Mbit/s. */
         LINK,
-        /** Over links of another rate. */
+        /** Runs over links that are limited to a bandwidth other than 100 Mbit/s. */
         OTHER_LINK,
-        /** Nobody uses the nodes. */
+        /** Runs that measure idle nodes. */
         IDLE,
-        /** A member falls silent, in a group of any size. */
+        /** Runs in which a member is paused or cut off from the network, in a group of any size. */
         SILENCE;
 
         static Kind of(ResultLine run) {
@@ -279,7 +279,7 @@ final class ResultsPage {
 
     private ResultsPage() {}
 
-    /** Reads the file of results, and writes into the folder. */
+    /** Reads the results file, and writes the page, its chart and the raw lines into the folder. */
     static void write(Path results, Path folder) throws IOException {
         ResultsPage page = new ResultsPage();
         List<String> lines = Files.readAllLines(results);
@@ -351,7 +351,7 @@ final class ResultsPage {
         }
     }
 
-    /** Sorted with the best run last. */
+    /** Returns the topic's runs in ascending order of their median. */
     private List<ResultLine> runs(Topic topic) {
         return summary.lines().stream()
                 .map(ResultLine::parse)
@@ -424,13 +424,16 @@ final class ResultsPage {
                 Double.parseDouble(values[2]));
     }
 
-    /** Whether a model counts the deliveries. The workloads on a map always use the public API. */
+    /**
+     * Returns true if the run counted deliveries in a model instead of through the public API. The map workloads always
+     * use the public API.
+     */
     private static boolean isInHost(ResultLine run) {
         return List.of("consort", "consort-quorum", "consort-ratis").contains(run.text("peer"))
                 && List.of("all", "one", "lat", "fail").contains(run.text("work"));
     }
 
-    /** Distinguishes two runs of the same product. */
+    /** Returns the part of a label that distinguishes runs of the same product with different options. */
     private static String variant(ResultLine run) {
         String over = run.has("transport") ? " over " + run.text("transport") : "";
         String sender = run.text("sender").equals("leader") ? ", from the leader" : "";
@@ -438,12 +441,15 @@ final class ResultsPage {
         return over + secured + sender + (isPipelined(run) ? ", " + run.text("window") + " outstanding" : "");
     }
 
-    /** Whether threads write without waiting for the previous write. */
+    /** Returns true if the run's threads write without waiting for their previous write to complete. */
     private static boolean isPipelined(ResultLine run) {
         return run.text("work").equals("put") && run.number("window") > 1;
     }
 
-    /** Compares Consort's best result with the best of the other products; empty if either is missing. */
+    /**
+     * Returns a table row that compares Consort's best result with the best result of the other products, or an empty
+     * string if either is missing.
+     */
     private static String compared(Topic topic, List<ResultLine> runs) {
         boolean hasPublicApi = runs.stream().anyMatch(run -> run.text("peer").equals("consort-api"));
         List<ResultLine> comparable = runs.stream()

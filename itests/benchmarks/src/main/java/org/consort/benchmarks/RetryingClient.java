@@ -15,16 +15,19 @@ import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /**
- * A client that writes one row after the other, and measures how long it waits. It repeats a write that fails or gets
- * no answer, because some products drop the requests that a silent leader had. Each attempt has its own key, so every
- * acknowledged write can be looked for in the end.
+ * A client that writes rows one at a time, and measures how long each write takes. It retries a write that fails or
+ * gets no response, because some products drop the requests that were pending at a silent leader. Each attempt uses its
+ * own key, so that every acknowledged write can be verified at the end.
  */
 final class RetryingClient {
 
     private static final long BETWEEN_WRITES_NANOS = 10_000_000;
     private static final long AFTER_FAILURE_NANOS = 10_000_000;
 
-    /** Longer than Consort may take, so that its result does not depend on a repetition. */
+    /**
+     * The time after which an unanswered write is retried. It is longer than Consort should need, so that Consort's
+     * result does not depend on a retry.
+     */
     private static final Duration RETRY = Duration.ofMillis(500);
 
     private static final long IDLE = Long.MAX_VALUE;
@@ -62,7 +65,7 @@ final class RetryingClient {
         });
     }
 
-    /** After its next write, the client does nothing until this time. */
+    /** Makes the client pause after its next write, until the given time. */
     void restUntil(long nanos) {
         restUntilNanos = nanos;
     }
@@ -72,7 +75,9 @@ final class RetryingClient {
         running = false;
     }
 
-    /** The longest wait that has ended since the last call, or that still lasts. */
+    /**
+     * Returns the longest time that a write has taken since the last call, including a write that is still in progress.
+     */
     long takeLongestNanos() {
         long sinceNanos = waitingSinceNanos;
         return Math.max(longestNanos.getAndSet(0), sinceNanos == IDLE ? 0 : System.nanoTime() - sinceNanos);
@@ -86,8 +91,8 @@ final class RetryingClient {
     }
 
     /**
-     * Makes attempts, at least one per {@code retry}, until one of them is acknowledged. False if none is within the
-     * limit.
+     * Attempts a write, and retries at least once per {@code retry} interval until an attempt is acknowledged. Returns
+     * false if no attempt is acknowledged within the limit.
      */
     boolean write(Duration retry, Duration limit) {
         AtomicBoolean done = new AtomicBoolean();

@@ -27,8 +27,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.processes.Await;
 
 /**
- * No total order, no recovery: every message goes once around a ring of TCP connections (Netty, one event loop a
- * member, frames gathered into large writes). This is the upper bound for a ring protocol on this machine.
+ * A baseline without total order or recovery, in which every message travels once around a ring of TCP connections. It
+ * uses Netty with one event loop per member, and batches frames into large writes. This is the upper bound for a ring
+ * protocol on this machine.
  */
 final class RingAdapter implements ProductAdapter {
 
@@ -98,7 +99,8 @@ final class RingAdapter implements ProductAdapter {
     }
 
     /**
-     * A connection counts when the other side has sent its first byte: until its program accepts, only the kernel does.
+     * Tries to connect to the next member. Returns true only if that member has sent its first byte, because the kernel
+     * completes a connection even before the program has accepted it.
      */
     private boolean connect(CompletableFuture<Channel> connected) {
         CountDownLatch greeted = new CountDownLatch(1);
@@ -129,8 +131,8 @@ final class RingAdapter implements ProductAdapter {
     }
 
     /**
-     * Reads from the member before this one. Nothing comes in until all connections are up, and then the forwarder is
-     * ready, too.
+     * Reads from the previous member in the ring. No data arrives until all connections are established, and by then
+     * the forwarder is ready.
      */
     private static final class InboundHandler extends ChannelInboundHandlerAdapter {
 

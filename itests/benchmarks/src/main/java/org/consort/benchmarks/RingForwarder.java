@@ -41,7 +41,7 @@ final class RingForwarder {
         }
     }
 
-    /** Takes ownership of the buffer. */
+    /** Processes received bytes, and takes ownership of the buffer. */
     void read(ByteBuf bytes) {
         ByteBuf in = bytes;
         ByteBuf before = rest;

@@ -26,7 +26,7 @@ record RunFolders(Path data, Path logs) {
     private static final int BLOCK = 200;
 
     /**
-     * Reads the system properties {@code bench.data} and {@code bench.logs}.
+     * Returns the folders that are configured by the system properties {@code bench.data} and {@code bench.logs}.
      *
      * @param disk if {@code bench.data} is not set, whether to use the temporary directory even where a memory file
      *     system exists
@@ -34,7 +34,7 @@ record RunFolders(Path data, Path logs) {
     static RunFolders configured(boolean disk) {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         Path base = Files.isDirectory(MEMORY) && !disk ? MEMORY : temporary;
-        // Some runs need root. Another user must not be able to create the directory first.
+        // Use a random name: some runs execute as root, so another user must not be able to create the directory first.
         String name = "consort-bench-" + UUID.randomUUID();
         String data = System.getProperty("bench.data", base.toString());
         String logs = System.getProperty(
@@ -61,7 +61,7 @@ record RunFolders(Path data, Path logs) {
         }
     }
 
-    /** The first of enough ports for every member, all of them free just now. */
+    /** Finds a range of currently free ports that is large enough for all members, and returns its first port. */
     static int freePorts(int members) {
         Random random = new Random();
         for (int tries = 0; tries < BLOCKS; tries++) {

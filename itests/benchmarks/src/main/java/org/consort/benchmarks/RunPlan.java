@@ -11,8 +11,8 @@ import java.util.Set;
 /**
  * One run, as specified on the command line.
  *
- * @param size bytes of a message, including the driver's header
- * @param members processes in the group
+ * @param size the size of a message in bytes, including the driver's header
+ * @param members the number of processes in the group
  */
 record RunPlan(Product product, Work work, int size, int members, Options options) {
 
@@ -48,7 +48,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     private static final int LARGEST = 1 << 20;
 
     /**
-     * Reads {@code PEER WORK SIZE [N] [k=v...]}.
+     * Parses the arguments {@code PEER WORK SIZE [N] [k=v...]}.
      *
      * @throws IllegalArgumentException if the arguments are invalid
      */
@@ -102,19 +102,19 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return words;
     }
 
-    /** Whether each member has its own network namespace. */
+    /** Returns true if each member runs in its own network namespace. */
     boolean isIsolated() {
         return work == Work.CUT || hasSlowLinks() || linkMbits() > 0;
     }
 
-    /** How fast each member can send, in Mbit/s; 0 if that is not limited. */
+    /** Returns the bandwidth limit for each member's outgoing traffic in Mbit/s, or 0 if there is no limit. */
     int linkMbits() {
         return Math.toIntExact(options.number("link", 0));
     }
 
     /**
-     * What the links allow any protocol without multicast to deliver: each byte has to be sent n - 1 times, and once by
-     * its origin.
+     * Returns the highest delivery rate that the links allow for any protocol without multicast. Each byte has to be
+     * sent n - 1 times in total, and at least once by its origin.
      */
     double limitBytesPerSecond() {
         return linkMbits() * 1e6 / Byte.SIZE * (work.hasOneSender() ? 1 : members / (members - 1.0));
@@ -124,7 +124,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return options.words().containsKey("delay") || options.words().containsKey("loss");
     }
 
-    /** For how long nobody uses the group before a fault. */
+    /** Returns how long the group stays idle before a fault is injected. */
     long idleNanos() {
         return options.number("idle", 0) * 1_000_000;
     }
@@ -149,7 +149,8 @@ record RunPlan(Product product, Work work, int size, int members, Options option
 
     private int defaultWindow() {
         if (work == Work.FAIL) {
-            // Messages that are lost with the leader never leave the window, and must not block the sender.
+            // Use a very large window. Messages that are lost with the leader stay in the window forever, and must not
+            // block the sender.
             return FAIL_WINDOW;
         }
         if (work == Work.PUT_ASYNC) {
@@ -158,14 +159,17 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return work.isOnMap() ? 1 : product.window(size);
     }
 
-    /** Messages that each sender sends in a second; 0 if the window alone holds them back. */
+    /**
+     * Returns the number of messages that each sender sends per second, or 0 if only the send window limits the rate.
+     */
     double ratePerMember() {
         return (double) options.number("rate", work == Work.FAIL ? 2000 : 0) / (work.hasOneSender() ? 1 : members);
     }
 
     /**
-     * How long members send at full speed to warm up their JVMs before they switch to the fixed rate. With {@code fail}
-     * they use the rate from the start, so that no product is killed while it has a backlog.
+     * Returns how long members send at full speed to warm up their JVMs before they switch to the fixed rate. In the
+     * workload {@code fail}, they use the fixed rate from the start, so that no product is killed while it has a
+     * backlog.
      */
     long unthrottledNanos() {
         if (ratePerMember() == 0) {
@@ -174,7 +178,10 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return work == Work.FAIL ? 0 : warmNanos() * 2 / 3;
     }
 
-    /** Memory is touched before the run: in a virtual machine the first touch of a page is many times slower. */
+    /**
+     * Returns the JVM flags of the members. The heap is pre-touched, because in a virtual machine the first access to a
+     * page is many times slower than later accesses.
+     */
     List<String> jvmFlags() {
         List<String> flags = new ArrayList<>(
                 Arrays.asList(options.text("jvm", "-Xms1g,-Xmx1g,-XX:+UseG1GC").split(",")));
@@ -185,7 +192,9 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return flags;
     }
 
-    /** The class path of the members: the driver's, and the jar of the user's protocol. */
+    /**
+     * Returns the members' class path: the driver's class path, plus the jar with the user's protocol if one is given.
+     */
     String classPath() {
         String jar = options.words().get("jar");
         return System.getProperty("java.class.path") + (jar == null ? "" : File.pathSeparator + jar);

@@ -10,13 +10,14 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * For how long all threads of a JVM were stopped, for garbage collection or another reason, according to the log file
- * that each JVM writes.
+ * Reads the JVMs' safepoint logs to find out how long all threads of a JVM were stopped, for garbage collection or
+ * another reason.
  */
 final class Safepoints {
 
     /**
-     * A line of JDK 17 or 25: when the stop was over, by the clock of {@link System#nanoTime}, and how long it took.
+     * Matches a safepoint log line of JDK 17 or 25. The groups are the time at which the stop ended, on the clock of
+     * {@link System#nanoTime}, and its duration.
      */
     private static final Pattern STOP = Pattern.compile("\\[(\\d+)ns].* Total: +(\\d+) ns.*");
 
@@ -28,8 +29,8 @@ final class Safepoints {
     }
 
     /**
-     * The keys stopped_ms and stopped_max_ms: the longest total time that one of the JVMs was stopped, and the longest
-     * single stop.
+     * Returns two figures for the interval: {@code stopped_ms}, the longest total time for which any one JVM was
+     * stopped, and {@code stopped_max_ms}, the longest single stop.
      */
     static ResultLine between(List<Path> files, long fromNanos, long untilNanos) throws IOException {
         long most = 0;

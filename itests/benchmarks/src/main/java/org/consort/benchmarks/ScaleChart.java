@@ -7,7 +7,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
 
-/** Plots figures against the size of the group, as SVG with logarithmic axes. Two plots stand side by side. */
+/**
+ * Plots measured values against the size of the group, as SVG with logarithmic axes. Each row of the chart has two
+ * plots.
+ */
 final class ScaleChart {
 
     private static final int WIDTH = 950;
@@ -21,10 +24,10 @@ final class ScaleChart {
     private static final List<String> COLOURS =
             List.of("#1f9d8a", "#d97706", "#3b82f6", "#8b949e", "#c026d3", "#dc2626", "#65a30d", "#92400e");
 
-    /** A figure of one product in a group of one size. It is not drawn unless it is positive. */
+    /** A value that was measured for one product and one group size. Only positive values are drawn. */
     record Point(String product, int members, double value) {}
 
-    /** The points of one figure. */
+    /** One plot: the points of all products for one metric. */
     record Plot(String title, List<Point> points) {}
 
     private final List<String> products;
@@ -94,7 +97,10 @@ final class ScaleChart {
         }
     }
 
-    /** Begins with the largest size, and leaves out labels that would overlap. */
+    /**
+     * Labels the horizontal axis with the group sizes. Starts with the largest size, and omits labels that would
+     * overlap.
+     */
     private void labelSizes() {
         double last = Double.MAX_VALUE;
         for (int i = sizes.size() - 1; i >= 0; i--) {
@@ -113,7 +119,10 @@ final class ScaleChart {
                 / Math.log(Math.max(2, sizes.get(sizes.size() - 1) / smallest));
     }
 
-    /** Later products have smaller dots, so that equal figures do not hide each other. */
+    /**
+     * Returns the radius of a product's dots. Later products have smaller dots, so that dots with equal values do not
+     * hide each other.
+     */
     private double radius(String product) {
         return 6.5 - 4.0 * products.indexOf(product) / Math.max(1, products.size() - 1);
     }

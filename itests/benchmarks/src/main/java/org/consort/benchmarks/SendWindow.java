@@ -4,7 +4,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** Bounds how many of a sender's messages are outstanding. One thread sends, one at a time delivers. */
+/**
+ * Limits how many of a sender's messages are outstanding. A single thread sends, and only one thread at a time reports
+ * deliveries.
+ */
 final class SendWindow {
 
     private static final long MAX_PARK_NANOS = 100_000_000;
@@ -18,7 +21,10 @@ final class SendWindow {
         this.size = size;
     }
 
-    /** Waits until one more may be sent, up to a limit: the caller tries again. */
+    /**
+     * Waits until another message may be sent. Returns false if the window is still full after a short timeout, in
+     * which case the caller tries again.
+     */
     boolean hasRoom() {
         if (isOpen()) {
             return true;

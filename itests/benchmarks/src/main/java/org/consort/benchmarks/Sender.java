@@ -26,8 +26,9 @@ final class Sender {
     }
 
     /**
-     * Starts on a separate thread at the first time, sends at full speed, and switches to the fixed rate at the second
-     * time. The JIT compiler has done most of its work by then; otherwise, the backlog that it causes would persist.
+     * Starts the sender on its own thread. It sends at full speed from {@code startNanos}, and at the fixed rate from
+     * {@code pacedFromNanos}. The JIT compiler has done most of its work by then; otherwise, compilation would cause a
+     * backlog that persists.
      */
     void start(long startNanos, long pacedFromNanos, double perSecond) {
         Daemons.start(() -> run(startNanos, pacedFromNanos, perSecond), "sender");
@@ -38,7 +39,7 @@ final class Sender {
         running = false;
     }
 
-    /** Nothing will be sent any more: {@link SendWindow#sent} is final. */
+    /** Returns true if the sender has stopped, so that {@link SendWindow#sent} no longer changes. */
     boolean isDone() {
         return done;
     }

@@ -12,13 +12,25 @@ import java.util.HexFormat;
 /**
  * A {@link BenchmarkMember} for {@link SilenceWork}.
  *
- * <p>Commands and answers: LEADER, YOUNGEST → true or false; FILL writes the large state, and SIZE → its mebibytes; GO
- * starts the client and STOP stops it; REST time suspends it until then; WAIT → its longest wait since the last WAIT;
- * SERVE limit → when a new write was acknowledged, or never; ACKNOWLEDGED, ROWS → keys.
+ * <p>It accepts these commands:
+ *
+ * <ul>
+ *   <li>{@code LEADER} and {@code YOUNGEST}: reply true or false.
+ *   <li>{@code FILL}: writes the large state.
+ *   <li>{@code SIZE}: replies with the size of the large state in mebibytes.
+ *   <li>{@code GO} and {@code STOP}: start and stop the client.
+ *   <li>{@code REST time}: suspends the client until that time.
+ *   <li>{@code WAIT}: replies with the client's longest wait since the last {@code WAIT}.
+ *   <li>{@code SERVE limit}: replies with the time at which a new write was acknowledged, or with "never".
+ *   <li>{@code ACKNOWLEDGED} and {@code ROWS}: reply with the keys of the acknowledged writes and of the stored rows.
+ * </ul>
  */
 final class SilenceMember {
 
-    /** The resolution of the time at which a member serves again, if it does not answer the writes before that. */
+    /**
+     * The retry interval of the write that detects when a member serves again. If the member ignores earlier writes,
+     * this is the resolution of the measured time.
+     */
     private static final Duration SERVE_RETRY = Duration.ofMillis(50);
 
     private final PrintStream out;

@@ -10,9 +10,9 @@ import java.util.stream.Collectors;
 import org.consort.processes.Await;
 
 /**
- * The workloads that silence a member for a while: {@code pause} and {@code cut}. Measures how long clients of the
- * other members wait, and when the victim serves again. In the end, it looks for every acknowledged write at every
- * member.
+ * The workloads that silence a member, the victim, for a while: {@code pause} and {@code cut}. Measures how long
+ * clients of the other members wait, and when the victim serves again. Finally, it checks that every member has every
+ * acknowledged write.
  */
 final class SilenceWork {
 
@@ -21,19 +21,22 @@ final class SilenceWork {
     private static final long POLL_NANOS = 200_000_000;
     private static final int NOBODY = -1;
 
-    /** Enough for the command that causes a fault, and less than any timeout. */
+    /**
+     * How long clients stay idle after the scheduled time of a fault. This is long enough for the command that injects
+     * the fault, and shorter than any timeout.
+     */
     private static final long FAULT_DELAY_NANOS = 50_000_000;
 
     private final RunPlan plan;
     private final Options options;
     private final MemberProcesses members;
 
-    // For each fault, in milliseconds.
+    // These lists hold one value per fault, in milliseconds.
     private final List<Double> waits = new ArrayList<>();
     private final List<Double> victimWaits = new ArrayList<>();
     private final List<Double> returns = new ArrayList<>();
 
-    /** The victim that did not come back. */
+    /** The index of the victim that did not serve again within the time limit, or {@code NOBODY}. */
     private int absent = NOBODY;
 
     SilenceWork(RunPlan plan, MemberProcesses members) {
@@ -85,7 +88,7 @@ final class SilenceWork {
         } else {
             returns.add((Long.parseLong(served) - healedNanos) / 1e6);
         }
-        // The victim's return may still hold the others up.
+        // Keep measuring for a while, because the victim's return may still delay the other members.
         Await.sleepUntil(System.nanoTime() + options.number("rest", 1500) * 1_000_000);
         List<Double> longest = new ArrayList<>();
         members.ask("WAIT").forEach(nanos -> longest.add(Long.parseLong(nanos) / 1e6));
@@ -93,7 +96,7 @@ final class SilenceWork {
         waits.add(longest.stream().max(Double::compare).orElseThrow());
     }
 
-    /** Returns when the silence ended. */
+    /** Pauses the victim or cuts it off for the given duration, and returns the time at which the fault ended. */
     private long silence(int victim, Duration time) throws IOException, InterruptedException {
         if (plan.work() == Work.PAUSE) {
             members.freeze(victim, time);
@@ -101,7 +104,8 @@ final class SilenceWork {
         }
         members.network().cut(victim + 1, options.text("drop", "both"));
         Await.elapse(time);
-        // Before the command, which takes a while to end after the rules are gone.
+        // Take the time before healing, because the command keeps running for a while after it has removed the packet
+        // filter rules.
         long healedNanos = System.nanoTime();
         members.network().heal();
         return healedNanos;
@@ -145,7 +149,10 @@ final class SilenceWork {
         }
     }
 
-    /** A write is lost if it was acknowledged and any member lacks it. */
+    /**
+     * Compares the members' rows with each other and with the acknowledged writes. A write counts as lost if it was
+     * acknowledged and any member lacks it.
+     */
     static ResultLine compare(BitSet acknowledged, List<BitSet> rows) {
         BitSet everywhere = (BitSet) acknowledged.clone();
         rows.forEach(everywhere::and);

@@ -11,7 +11,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** Medians of many runs: one line for each kind of run, {@code key=median[min..max]}. */
+/**
+ * Summarizes many runs. It produces one line for each kind of run, with values of the form
+ * {@code key=median[min..max]}.
+ */
 final class Summary {
 
     private static final List<String> MEASURED = List.of(
@@ -51,13 +54,15 @@ final class Summary {
             "views",
             "other_cores");
 
-    /** In a line, the parameters of the run precede its measurements. */
+    /**
+     * The keys that can begin the measurements in a result line. All keys before such a key are parameters of the run.
+     */
     private static final List<String> FIRST_MEASURED =
             List.of("msgs_s", "gap_ms", "wait_ms", "pause_p50_ms", "cpu_pct", "error");
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
-    /** Reads result lines, prints medians. */
+    /** Reads result lines from standard input and prints their medians. */
     public static void main(String[] arguments) throws IOException {
         Summary summary = new Summary();
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
@@ -67,7 +72,10 @@ final class Summary {
         summary.lines().forEach(System.out::println);
     }
 
-    /** Lines that don't begin with {@code peer=} are ignored: comments, and runs that other processes disturbed. */
+    /**
+     * Adds a result line. Ignores lines that do not begin with {@code peer=}, which are comments or runs that other
+     * processes disturbed.
+     */
     void add(String text) {
         if (!text.startsWith("peer=")) {
             return;

@@ -12,11 +12,11 @@ enum Work {
     ONE,
     /** One member sends, one message at a time. */
     LAT,
-    /** All send at a fixed rate, and one is killed. */
+    /** All members send at a fixed rate, and one member is killed. */
     FAIL,
-    /** A client at each member writes to a map, and one member is stopped for a while. */
+    /** A client at each member writes to a map, and one member's process is suspended for a while. */
     PAUSE,
-    /** The same, but the network of one member fails for a while. */
+    /** A client at each member writes to a map, and one member is cut off from the network for a while. */
     CUT,
     /** Every member keeps a window of messages outstanding, and the protocol is changed repeatedly. */
     SWITCH,
@@ -43,17 +43,17 @@ enum Work {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Whether members use a {@link ReplicatedMap}. */
+    /** Returns true if the members use a {@link ReplicatedMap} in this workload. */
     boolean isOnMap() {
         return writes() || this == LOCK || this == READ || isSilence();
     }
 
-    /** Whether a member falls silent, and comes back. */
+    /** Returns true if this workload makes a member temporarily unresponsive. */
     boolean isSilence() {
         return this == PAUSE || this == CUT;
     }
 
-    /** Whether members write to the map. */
+    /** Returns true for the workloads that only write rows of the map, {@code put} and {@code cas}. */
     boolean writes() {
         return this == PUT || this == PUT_ASYNC || this == CAS;
     }

@@ -14,7 +14,10 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.apache.zookeeper.server.quorum.QuorumPeerMain;
 import org.consort.processes.Await;
 
-/** ZooKeeper: each member is a server of the ensemble and a client of its own server. It has a map and no messages. */
+/**
+ * Adapts ZooKeeper. Each member runs a server of the ensemble and is a client of that server. The adapter supports the
+ * map workloads but not messages.
+ */
 final class ZooKeeperAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Set.of("sync");

@@ -11,7 +11,10 @@ import org.apache.zookeeper.ZooDefs.Ids;
 import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
-/** Nodes of ZooKeeper under one root. Their versions begin with 0, those of rows with 1. */
+/**
+ * A map whose rows are ZooKeeper nodes under one root. ZooKeeper's versions start at 0 and row versions start at 1, so
+ * a row's version is its node's version plus 1.
+ */
 final class ZooKeeperMap implements ReplicatedMap {
 
     private static final String ROOT = "/bench";
@@ -19,7 +22,10 @@ final class ZooKeeperMap implements ReplicatedMap {
     private static final int ANY = -1;
 
     private final ZooKeeper client;
-    /** Each key has one writer, which knows of its first write. */
+    /**
+     * The keys for which this client has created a node. Local tracking is enough, because each key has only one
+     * writer.
+     */
     private final Set<Integer> made = ConcurrentHashMap.newKeySet();
 
     /** Creates the root nodes unless they exist. */
@@ -76,8 +82,8 @@ final class ZooKeeperMap implements ReplicatedMap {
     }
 
     /**
-     * The first step of ZooKeeper's lock recipe: the client that creates the node holds the lock. There is no
-     * contention here.
+     * Locks by creating an ephemeral node, and unlocks by deleting it. This is only the first step of ZooKeeper's lock
+     * recipe, which is enough because the benchmark has no lock contention.
      */
     @Override
     public Request lockAndUnlock(int key) {

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The harness works, and so does Consort over real sockets between processes. Performance is not checked, because the
- * machine may be busy.
+ * Checks that the benchmark harness works, and that Consort works over real sockets between processes. Performance is
+ * not checked, because the machine may be busy.
  */
 @Tag("full")
 class BenchmarkSmokeTest {

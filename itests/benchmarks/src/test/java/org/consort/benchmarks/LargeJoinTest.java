@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 class LargeJoinTest {
 
     /**
-     * There is no room for two states beside each other in any process: one that runs out of memory ends, and with it
-     * the run. Each has the rows, up to 64 MiB of history, and about 40 MiB of its own.
+     * The heap is too small for two copies of the state. A process that runs out of memory exits, which fails the test.
+     * Each process holds the rows, up to 64 MiB of history, and about 40 MiB of other objects.
      */
     @Test
     void member_joins_and_rejoins_during_writes_with_a_state_that_barely_fits_its_heap() throws Exception {

@@ -13,7 +13,10 @@ import org.consort.benchmarks.ReplicatedMap.Row;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Test;
 
-/** The map over messages, and the client that finds what is lost. The log is a direct call here. */
+/**
+ * Tests the map that is built on messages, and the client's detection of lost writes. A direct method call stands in
+ * for the replicated log.
+ */
 class MapClientTest {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -51,7 +54,7 @@ class MapClientTest {
         assertTrue(client.latencies().measured().getTotalCount() > 0);
     }
 
-    /** Delivers at once. */
+    /** An adapter that delivers each message synchronously, from within {@code submit}. */
     private record Direct(ProductAdapter.Sink sink) implements ProductAdapter {
 
         @Override

@@ -20,7 +20,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** Plain reads of the shared memory of a group of one, and the same reads of a buffer. */
+/**
+ * Benchmarks plain reads from the shared memory of a single-member group, and the same reads from a local buffer for
+ * comparison.
+ */
 @State(Scope.Thread)
 public class MemoryReads {
 
@@ -35,7 +38,7 @@ public class MemoryReads {
     private Region dirty;
     private int next;
 
-    /** Starts a group of one, with a region that is fully written. */
+    /** Starts a single-member group, and creates and fills a memory region. */
     @Setup
     public void start() throws Exception {
         System.setProperty(
@@ -76,31 +79,31 @@ public class MemoryReads {
         return offsets[next++ & READS - 1];
     }
 
-    /** A long of a local buffer. */
+    /** Reads a long from a local buffer. */
     @Benchmark
     public long bufferLong() {
         return buffer.getLong(offset());
     }
 
-    /** A long of the shared memory. */
+    /** Reads a long from the shared memory. */
     @Benchmark
     public long sharedLong() {
         return region.getLong(offset());
     }
 
-    /** An int of a local buffer. */
+    /** Reads an int from a local buffer. */
     @Benchmark
     public int bufferInt() {
         return buffer.getInt(offset());
     }
 
-    /** An int of the shared memory. */
+    /** Reads an int from the shared memory. */
     @Benchmark
     public int sharedInt() {
         return region.getInt(offset());
     }
 
-    /** A long of the shared memory by a session that has written something else, and not released it. */
+    /** Reads a long from the shared memory, in a session that has an unreleased write at another offset. */
     @Benchmark
     public long sharedLongUnreleased() {
         return dirty.getLong(offset());

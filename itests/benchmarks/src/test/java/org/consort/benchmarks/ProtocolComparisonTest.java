@@ -19,7 +19,7 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command that compares protocols, without its real processes. */
+/** Tests the command that compares protocols. Only its simulator part runs, not the part with real processes. */
 class ProtocolComparisonTest {
 
     @TempDir
@@ -74,7 +74,10 @@ class ProtocolComparisonTest {
         return printed.toString(StandardCharsets.UTF_8);
     }
 
-    /** A jar that names a factory. The class itself is on the class path of the test. */
+    /**
+     * Writes a jar that only registers the factory as a service, and returns its path. The factory class itself is on
+     * the test's class path.
+     */
     private String jar(String name, String factory) throws IOException {
         Path file = folder.resolve(name + ".jar");
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file))) {

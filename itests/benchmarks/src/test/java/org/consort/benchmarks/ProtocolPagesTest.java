@@ -20,15 +20,21 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.sim.ProtocolCosts;
 import org.junit.jupiter.api.Test;
 
-/** The page of each protocol shows the simulator's figures beside the formulas, and the two agree. */
+/**
+ * Checks that the documentation page of each protocol shows the simulator's current figures beside the formulas, and
+ * that the figures agree with the formulas.
+ */
 class ProtocolPagesTest {
 
     private static final List<Integer> SIZES = List.of(3, 5, 8, 16);
 
-    /** A leader's heartbeats add a few frames. */
+    /** The relative tolerance for the number of frames, because a leader's heartbeats add a few frames. */
     private static final double FRAMES_TOLERANCE = 0.01;
 
-    /** The formulas count only copies of the message, and the simulator also counts the protocol's headers. */
+    /**
+     * The most header bytes allowed per frame. The formulas count only copies of the message, whereas the simulator
+     * also counts the protocol's headers.
+     */
     private static final int HEADER_LIMIT_BYTES = 128;
 
     private static final double SHARE_TOLERANCE = 0.03;
@@ -66,7 +72,10 @@ class ProtocolPagesTest {
                         new Formula("k + 1 − 1/n", n -> steps(n) + 1 - 1 / n)));
     }
 
-    /** In a group of three, followers need no notice of the commit. */
+    /**
+     * Returns the number of communication steps per message, which is k in the formulas. A group of three saves one
+     * step, because its followers need no commit notification.
+     */
     private static int steps(double members) {
         return members > 3 ? 3 : 2;
     }

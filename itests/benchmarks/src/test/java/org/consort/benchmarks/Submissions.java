@@ -20,7 +20,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The host's cost per message of packing and unpacking a block. */
+/** Benchmarks the host's cost per message of packing messages into a block and of checking a received block. */
 @State(Scope.Thread)
 public class Submissions {
 
@@ -70,7 +70,7 @@ public class Submissions {
         return taken;
     }
 
-    /** From the submission to the block that is sent, and its outcome. */
+    /** Measures the path of a message from its submission, through packing into a block, to its acknowledgement. */
     @Benchmark
     @OperationsPerInvocation(MESSAGES)
     public int submissionQueue() {
@@ -82,7 +82,7 @@ public class Submissions {
         return taken;
     }
 
-    /** The check of a received block, and the search for duplicates in it. */
+    /** Measures validating a received block and checking it for duplicates. */
     @Benchmark
     @OperationsPerInvocation(MESSAGES)
     public long duplicates() {

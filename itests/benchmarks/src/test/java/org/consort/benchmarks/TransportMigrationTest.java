@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Real nodes with two TCP transports each, on real sockets and threads: their group moves from one to the other under
- * load.
+ * Tests that a group migrates from one transport to another under load. Each node has two TCP transports, and uses real
+ * sockets and threads.
  */
 @Timeout(120)
 @Tag("full")
@@ -41,7 +41,9 @@ class TransportMigrationTest {
     private final List<Node> nodes = new ArrayList<>();
     private final List<RecordingListener> heard = new ArrayList<>();
 
-    /** What one member delivered, as MEMBER:NUMBER, and the longest it waited for something. */
+    /**
+     * Records the messages that one member delivered, as MEMBER:NUMBER, and the time between consecutive deliveries.
+     */
     private static final class RecordingListener implements GroupListener {
         final List<String> texts = Collections.synchronizedList(new ArrayList<>());
         final List<Long> gapNanos = Collections.synchronizedList(new ArrayList<>());
@@ -148,7 +150,8 @@ class TransportMigrationTest {
     }
 
     /**
-     * Submits with several messages in flight, and returns the number of acknowledgements. All must be acknowledged.
+     * Submits messages until told to stop, keeping several in flight. Asserts that every message is acknowledged, and
+     * returns their number.
      */
     private static int submitLoad(Group group, AtomicBoolean over) {
         ArrayDeque<CompletableFuture<Outcome<Receipt>>> open = new ArrayDeque<>();

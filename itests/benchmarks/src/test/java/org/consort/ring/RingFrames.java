@@ -24,8 +24,8 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
 /**
- * A frame of the ring as its second member sees it: written, read, its blocks numbered, delivered, and released when
- * the next frame says that all members have them.
+ * Benchmarks the processing of a ring frame at the ring's second member. The frame is written and read, and its blocks
+ * are numbered and delivered. The blocks are released when the next frame reports that all members have them.
  */
 @State(Scope.Thread)
 public class RingFrames {
@@ -45,7 +45,7 @@ public class RingFrames {
     private Block block;
     private long number;
 
-    /** Creates the second member of three. */
+    /** Sets up the log of the second member in a ring of three. */
     @Setup
     public void enter() {
         List<Member> members = IntStream.range(0, MEMBERS)
@@ -73,7 +73,7 @@ public class RingFrames {
         for (int i = 1; i <= BLOCKS; i++) {
             DataFrame.writeBlock(out, 0, number + i, block);
         }
-        // The blocks of the last frame are still held.
+        // Alternate between two slabs, because the log still holds the blocks of the previous frame.
         Slab slab = received[(int) (number / BLOCKS) % received.length];
         out.writeTo(slab.bytes().duplicate());
         frames.apply(new ByteReader(slab, 0, out.length()));
@@ -84,7 +84,7 @@ public class RingFrames {
         return log.covered();
     }
 
-    /** Counts deliveries. */
+    /** A protocol context that only records the index of the last delivered block. */
     private static final class Delivered implements VotingContext {
 
         private long last;

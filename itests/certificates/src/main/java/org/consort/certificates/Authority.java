@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.UnaryOperator;
 
-/** Signs certificates for tests, and puts them into files as nodes read them. */
+/** A certificate authority for tests. It signs certificates, and writes them to files in the format that nodes read. */
 public final class Authority {
 
     /** The password of all key stores. */
@@ -26,9 +26,9 @@ public final class Authority {
     private final X509Bundle root;
 
     /**
-     * Creates an authority that uses this algorithm for its own keys and its members'.
+     * Creates an authority that uses this algorithm for its own key and for the keys of its members.
      *
-     * @param folder for all its files
+     * @param folder the directory for all files of the authority
      */
     public Authority(Path folder, String name, Algorithm kind) {
         this.folder = folder;
@@ -46,7 +46,7 @@ public final class Authority {
         }
     }
 
-    /** The same, with keys on the curve P-256. */
+    /** Creates an authority that uses keys on the elliptic curve P-256. */
     public Authority(Path folder, String name) {
         this(folder, name, Algorithm.ecp256);
     }
@@ -59,7 +59,10 @@ public final class Authority {
                 .notAfter(Instant.now().plus(Duration.ofDays(30)));
     }
 
-    /** The file with its own certificate: a node that has it trusts all that the authority signs. */
+    /**
+     * Returns the trust store with the authority's own certificate. A node that uses this file trusts every certificate
+     * that the authority signs.
+     */
     public Path trusted() {
         return folder.resolve("trusted.p12");
     }
@@ -74,7 +77,10 @@ public final class Authority {
         return member(name, as -> as);
     }
 
-    /** The same, with a customized certificate. */
+    /**
+     * Writes a member's key store, with a certificate that the given function customizes. An existing file is replaced
+     * atomically.
+     */
     public Path member(String name, UnaryOperator<CertificateBuilder> with) {
         Path file = folder.resolve(name + ".p12");
         try {

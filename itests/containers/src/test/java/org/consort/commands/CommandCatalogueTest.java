@@ -11,12 +11,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each command fits its route. {@code OpenApiTest} compares the routes with the contract of the HTTP API. */
+/**
+ * Checks that each command is consistent with its HTTP route. {@code OpenApiTest} compares the routes with the contract
+ * of the HTTP API.
+ */
 class CommandCatalogueTest {
 
     private final Extensions installed = installed();
 
-    /** With the add-ons, which is why this test is not in the module of the commands. */
+    /**
+     * Loads all extensions, including the add-ons. This test needs the add-ons, which is why it is not in the commands
+     * module.
+     */
     private static Extensions installed() {
         NodeServices node = new NodeServices();
         ServiceLoader.load(Extension.class).forEach(node::addExtension);
@@ -53,7 +59,7 @@ class CommandCatalogueTest {
             String name = "(--[a-z-]+|\\b[A-Z][A-Z=]+)";
             Set<String> used = new TreeSet<>(find(name, command.request.split(" ", 2)[1] + command.body));
             Set<String> declared = new TreeSet<>(find(name, command.usage().replaceAll(" [^ \\[]+]", "]")));
-            // These are evaluated by code.
+            // These operands and options are evaluated by code instead of being substituted into the request.
             Stream.of(used, declared)
                     .forEach(names ->
                             names.removeAll(Set.of("GROUP", "LINE", "FILE", "--repository", "--force", "--input")));

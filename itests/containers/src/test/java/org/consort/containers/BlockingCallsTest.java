@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Programs that wait where they should not, with the threads of real nodes in one JVM. */
+/** Tests application code that blocks where it should not. The nodes run in one JVM, with real threads. */
 class BlockingCallsTest {
 
     private static final ByteBuffer PING = ByteBuffer.wrap(new byte[] {1, 2, 3, 4});
@@ -56,7 +56,10 @@ class BlockingCallsTest {
         logger.addAppender(log);
     }
 
-    /** A member that fails answers its calls too, so only the log shows the failure. */
+    /**
+     * Closes the nodes and checks that no member has failed. A failed member also completes its pending calls, so only
+     * the log reveals the failure.
+     */
     @AfterEach
     void close() {
         nodes.forEach(Node::close);
@@ -149,7 +152,7 @@ class BlockingCallsTest {
         assertInstanceOf(NotExecutedException.class, late.getCause());
     }
 
-    /** One that restarts needs the files of the last one. */
+    /** Each restarted node needs the files that its predecessor used. */
     @Test
     @Tag("full")
     void node_can_be_closed_and_restarted_repeatedly(@TempDir Path folder) throws Exception {

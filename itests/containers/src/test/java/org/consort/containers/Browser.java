@@ -23,13 +23,13 @@ import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.logging.LogType;
 
-/** A real browser without a window, as a person uses it. */
+/** Drives a real headless browser the way a user would. */
 final class Browser implements AutoCloseable {
 
     private static final Logger SELENIUM = Logger.getLogger("org.openqa.selenium");
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome", "chrome");
 
-    /** Chromium asks for nothing but the page. */
+    /** Options that run Chromium headless and keep it from requesting anything but the page. */
     private static final List<String> QUIET = List.of(
             "--headless",
             "--disable-gpu",
@@ -42,7 +42,7 @@ final class Browser implements AutoCloseable {
 
     private final ChromeDriver driver;
 
-    /** Starts one, or fails the test where there is none. */
+    /** Starts a browser, or fails the test if Chromium or its driver is not installed. */
     Browser() {
         Optional<Path> browser = NAMES.stream().flatMap(Browser::onPath).findFirst();
         Optional<Path> chromedriver = onPath("chromedriver").findFirst();
@@ -50,7 +50,7 @@ final class Browser implements AutoCloseable {
             throw new AssertionError("the console's test needs Chromium and its driver on the PATH; "
                     + "'apt-get install chromium chromium-driver' brings both");
         }
-        // It warns that it has no special commands for this version of the browser, which the tests do not need.
+        // Selenium warns that it has no DevTools commands for this browser version. The tests do not need them.
         SELENIUM.setLevel(Level.SEVERE);
         ChromeOptions options =
                 new ChromeOptions().setBinary(browser.orElseThrow().toFile());
@@ -67,7 +67,7 @@ final class Browser implements AutoCloseable {
                 options);
     }
 
-    /** Goes to a page. */
+    /** Navigates to a page. */
     void open(String address) {
         driver.get(address);
     }
@@ -78,17 +78,17 @@ final class Browser implements AutoCloseable {
                 .filter(Files::isExecutable);
     }
 
-    /** Waits until an element is there and shows this text. */
+    /** Waits until the first element that matches the selector contains the text. */
     void await(String selector, String text) throws Exception {
         Await.until(selector + " contains '" + text + "'", () -> text(selector).contains(text), () -> text("body"));
     }
 
-    /** Waits until nothing of this kind shows this text. */
+    /** Waits until the first element that matches the selector does not contain the text, or no element matches. */
     void awaitNo(String selector, String text) throws Exception {
         Await.until(selector + " has no '" + text + "'", () -> !text(selector).contains(text), () -> text("body"));
     }
 
-    /** What is shown of the first element; empty if there is none. */
+    /** Returns the visible text of the first element that matches the selector, or an empty string if there is none. */
     String text(String selector) {
         try {
             return driver.findElement(By.cssSelector(selector)).getText();
@@ -98,13 +98,13 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** Clicks the element with this text, as soon as it is there. */
+    /** Waits for a matching element whose text starts with {@code text}, and clicks it. */
     void click(String selector, String text) throws Exception {
         Await.until(selector + " '" + text + "'", () -> find(selector, text).isPresent(), () -> text("body"));
         find(selector, text).orElseThrow().click();
     }
 
-    /** Selects the option with this text, as soon as it is there. */
+    /** Waits for an option whose text starts with {@code text}, and selects it. */
     void choose(String selector, String text) throws Exception {
         click(selector + " option", text);
     }
@@ -119,23 +119,23 @@ final class Browser implements AutoCloseable {
         try {
             return element.getText().startsWith(text);
         } catch (StaleElementReferenceException e) {
-            // Redrawn since it was found.
+            // The page has been redrawn since the element was found.
             return false;
         }
     }
 
-    /** Presses keys; gives the element that has the focus then. */
+    /** Presses the keys and returns the element that has the focus afterwards. */
     WebElement press(CharSequence... keys) {
         driver.switchTo().activeElement().sendKeys(keys);
         return driver.switchTo().activeElement();
     }
 
-    /** What a script returns that runs in the page. */
+    /** Runs a script in the page and returns its result. */
     Object ask(String script) {
         return driver.executeScript(script);
     }
 
-    /** Gives the page the width of a phone; how wide its content is. */
+    /** Emulates a mobile screen of the given width and returns the resulting width of the page's content. */
     long widthAt(int width) {
         driver.executeCdpCommand(
                 "Emulation.setDeviceMetricsOverride",
@@ -159,7 +159,7 @@ final class Browser implements AutoCloseable {
                 List.of(),
                 driver.executeScript("return performance.getEntriesByType('resource').map(each => each.name)"
                         + ".filter(name => !name.startsWith(location.origin + '/'))"));
-        // Answers that are no page name no icon, so browsers ask for one on their own.
+        // A response that is not an HTML page declares no icon, so the browser requests /favicon.ico on its own.
         assertEquals(
                 List.of(),
                 driver.manage().logs().get(LogType.BROWSER).getAll().stream()

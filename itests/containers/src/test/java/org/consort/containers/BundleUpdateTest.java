@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Bundles are updated in containers while their group works, again and again. */
+/** Updates bundles repeatedly in containers whose group is under load. */
 @Tag("full")
 class BundleUpdateTest {
 
@@ -41,7 +41,7 @@ class BundleUpdateTest {
     @Test
     @Tag("soak")
     void ratis_protocol_with_its_own_threads_is_replaced_10_times_under_load() throws Exception {
-        // With a small log, the later members get snapshots, which start Ratis's static timers.
+        // With a small log, members that join later receive snapshots, and this starts Ratis's static timers.
         replaces("consort-ratis", TIMES / 2, home -> {
             home.deploy(Jars.ratis());
             home.addToGroup("protocol = ratis", "ratis.log.bytes = 262144");
@@ -71,7 +71,8 @@ class BundleUpdateTest {
         try (ContainerGroup group = new ContainerGroup(folder, setup, "a", "b", "c")) {
             Map<String, String> before = group.ask(1, "report");
             Map<String, String> others = group.ask(0, "report");
-            // Once before anything is counted: threads and files that stay are created the first time.
+            // Replace the bundle once before the leak check starts, because the first replacement creates long-lived
+            // threads and files.
             replace(group, name);
             LeakCheck check = new LeakCheck();
             for (int i = 0; i < times; i++) {

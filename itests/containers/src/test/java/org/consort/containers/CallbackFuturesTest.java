@@ -109,7 +109,7 @@ class CallbackFuturesTest {
         }
     }
 
-    /** Returns futures that depend on one that was complete from the start. */
+    /** Returns futures that are each chained to a future that was already complete when it was returned. */
     private static List<CompletableFuture<?>> afterCompleted(Group group) {
         Session session = Session.on(group.get(Memory.class));
         return Stream.<CompletableFuture<?>>of(
@@ -172,7 +172,10 @@ class CallbackFuturesTest {
         CompletableFuture<String> call();
     }
 
-    /** Is not live before the test allows it. */
+    /**
+     * A service whose {@code save} blocks, so that its replica does not become live until the test completes
+     * {@code saved}.
+     */
     private record SlowToSave(CompletableFuture<Boolean> saved) implements Runnable, Replicated {
         @Override
         public void run() {}

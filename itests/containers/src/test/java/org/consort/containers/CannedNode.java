@@ -23,8 +23,9 @@ import org.consort.commands.LocalEndpoint;
 import org.consort.commands.NodeServices;
 
 /**
- * Serves the console of the distribution with the state of a group that a test describes, for states and sizes that
- * real containers can't be brought into quickly. {@code docs/openapi.yaml} checks each answer.
+ * A fake node that serves the distribution's console with a group state supplied by the test. It covers states and
+ * group sizes that take too long to produce with real containers. Each response is validated against
+ * {@code docs/openapi.yaml}.
  */
 final class CannedNode implements AutoCloseable {
 
@@ -49,7 +50,7 @@ final class CannedNode implements AutoCloseable {
                         exchange,
                         200,
                         "{\"protocols\": [\"quorum\", \"ring\"], \"transports\": [\"aeron\", \"tcp\"]}"));
-        // The stream ends after each pulse, and the browser opens it again.
+        // The event stream ends after each status update (pulse), and the browser then reconnects.
         server.createContext(
                 "/" + PULSE,
                 exchange -> send(exchange, 200, "text/event-stream", "retry: 100\ndata: " + pulse + "\n\n"));
@@ -69,7 +70,10 @@ final class CannedNode implements AutoCloseable {
         return "http://127.0.0.1:" + server.getAddress().getPort() + "/";
     }
 
-    /** What a node reports of a group of healthy members with these names. The first is the node itself. */
+    /**
+     * Returns the status update (pulse) of a healthy group whose members have these names. The first name is the
+     * reporting node.
+     */
     static ObjectNode pulse(String protocol, List<String> names) throws IOException {
         ObjectNode pulse = read("""
                 {"before": [], "events": [], "rates": {"time": %d, "entries": 1200, "bytes": 90000, "read": {}, "delivery": {}},
@@ -92,13 +96,13 @@ final class CannedNode implements AutoCloseable {
         return (ObjectNode) JSON.readTree(text.formatted(values));
     }
 
-    /** What the page shows from now on. */
+    /** Sets the status update that the console page receives from now on. */
     void show(ObjectNode next) throws IOException {
         openApi.check(new Curl("GET", address() + PULSE, ""), 200, next.toString());
         pulse = next.deepCopy();
     }
 
-    /** Gives the node a scheduler with these jobs. */
+    /** Makes the node report a scheduler with these open and finished jobs, both given as JSON. */
     void showJobs(String open, String finished) throws IOException {
         for (String page : List.of(open, finished)) {
             openApi.check(new Curl("GET", address() + "v1/groups/main/jobs", ""), 200, page);
@@ -108,7 +112,7 @@ final class CannedNode implements AutoCloseable {
                 exchange -> answer(exchange, 200, exchange.getRequestURI().getQuery() == null ? open : finished));
     }
 
-    /** Gives a list of the inventory these items. */
+    /** Makes the node return these JSON items for the named inventory list. */
     void showList(String list, String... items) throws IOException {
         String path = "v1/groups/main/inventory/" + list;
         String page = "{\"total\": " + items.length + ", \"items\": " + List.of(items) + "}";
@@ -116,7 +120,7 @@ final class CannedNode implements AutoCloseable {
         server.createContext("/" + path, exchange -> answer(exchange, 200, page));
     }
 
-    /** How the node answers changes of the stack. */
+    /** Sets the HTTP status and the reason with which the node rejects stack changes. */
     void refuse(int status, String why) {
         refusalStatus = status;
         refusal = why;

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script of a clone, {@code distribution/consort}, on machines that have or lack what a build needs. */
+/** Tests the script {@code distribution/consort} in a Git clone, on machines with and without the build tools. */
 @Tag("full")
 class CloneTest {
 
@@ -27,7 +27,9 @@ class CloneTest {
             "sh", "sed", "head", "tail", "grep", "cat", "date", "find", "ls", "dirname", "mkdir", "rm", "mv", "tr",
             "id", "sleep", "chmod");
 
-    /** Builds a program that prints from where, and with what, it was called. */
+    /**
+     * A fake {@code mvn} script. It builds a {@code bin/consort} that prints its working directory and its arguments.
+     */
     private static final String MAVEN = """
             #!/bin/sh
             root=$(dirname "$4")

@@ -29,8 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandsTest {
 
     /**
-     * The exit code, a command, and a pattern for its output. {@code @} is the number of the entrance, {@code %} its
-     * lock.
+     * The test steps. Each line has the expected exit code, a command, and a pattern for its output. {@code @} is
+     * replaced by the index of the interface (shell, command line or HTTP), and {@code %} by the lock that was taken
+     * through that interface.
      */
     private static final String SCRIPT = """
         0 group list -> test ACTIVE
@@ -134,7 +135,10 @@ class CommandsTest {
         0 stack set quorum storage=durable --force --insist --yes -> all members were reached
         """;
 
-    /** Their output depends on the moment, so only the pattern is checked. */
+    /**
+     * Matches the commands whose output depends on timing. Their output is checked against the pattern, but not
+     * compared between the interfaces.
+     */
     private static final String VOLATILE = "(group statistics|agree propose|feature (install|remove)).*";
 
     @Test
@@ -208,7 +212,7 @@ class CommandsTest {
         assertEquals(List.of(), uncovered.stream().map(Command::usage).toList(), "add these commands to the script");
     }
 
-    /** Returns the exit code and the output, in one line. */
+    /** Runs a command and returns its exit code and its output on one line. */
     private static String run(String line) throws Exception {
         PrintStream out = System.out;
         PrintStream errors = System.err;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows {@code docs/guide/conditions.md}. */
+/** Tests the behaviour that {@code docs/guide/conditions.md} describes. */
 @Tag("full")
 class ConditionsTest extends ContainerFixture {
 
@@ -77,7 +77,7 @@ class ConditionsTest extends ContainerFixture {
     private EmbeddedContainer start(TestHome home) throws Exception {
         EmbeddedContainer container = embed(home);
         Consumer<String> observer = event -> {
-            // A component that is slow to stop must still not see its successor start.
+            // Simulate a component that is slow to stop. Its successor must not start in the meantime.
             String early =
                     event.equals("stop") ? assertDoesNotThrow(() -> starts.poll(500, TimeUnit.MILLISECONDS)) : null;
             events.add(home.name() + " " + event + (early == null ? "" : " after the start at " + early));

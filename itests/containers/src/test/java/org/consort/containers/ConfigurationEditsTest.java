@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Every kind of edit of each configuration, at one of three nodes and at all. Like stock Felix, these containers keep
- * Config Admin's cache when they restart.
+ * Applies every kind of edit to each configuration file, at one of three nodes and at all three. Like stock Felix,
+ * these containers keep Config Admin's cache when they restart.
  */
 @Tag("full")
 class ConfigurationEditsTest extends ContainerFixture {
@@ -96,7 +96,10 @@ class ConfigurationEditsTest extends ContainerFixture {
         awaitStack("ring over tcp");
     }
 
-    /** A node that started from its cache would refuse the first edit, and would propose the last one. */
+    /**
+     * Edits the files while each node is stopped. A node that started from its cached configuration would reject the
+     * first edit, and would propose the last edit to the group.
+     */
     private void editsWhileStopped() throws Exception {
         for (TestHome home : edited) {
             running.get(home).close();
@@ -241,7 +244,10 @@ class ConfigurationEditsTest extends ContainerFixture {
         return running.get(home);
     }
 
-    /** The group keeps serving, and is healthy again when the edit is undone. */
+    /**
+     * Applies an edit that must be rejected with the given reason. Checks that the group keeps serving, and that it is
+     * healthy again once the edit is undone.
+     */
     private void refused(String pid, String lines, String reason) throws Exception {
         Map<Path, String> before = Map.copyOf(written);
         edit(pid, lines);
@@ -311,14 +317,17 @@ class ConfigurationEditsTest extends ContainerFixture {
         }
     }
 
-    /** The last line with a key counts. Returns the previous text. */
+    /**
+     * Appends lines to a configuration file and returns its previous text. If a key occurs more than once, the last
+     * line wins.
+     */
     private String append(TestHome home, String pid, String lines) throws IOException {
         String before = Files.readString(file(home, pid));
         write(file(home, pid), before + lines + "\n");
         return before;
     }
 
-    /** A temporary file has the mode 600. */
+    /** Replaces the file atomically. The new file has mode 600, because it is created as a temporary file. */
     private Path write(Path file, String text) throws IOException {
         written.put(file, text);
         return Files.move(

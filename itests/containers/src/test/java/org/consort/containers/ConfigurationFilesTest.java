@@ -47,7 +47,7 @@ class ConfigurationFilesTest extends ContainerFixture {
         home.run("doctor").expect(1).prints("group-broken.cfg can't be read");
     }
 
-    /** As if a program had configured the group {@code kept} through Config Admin. */
+    /** Adds the group {@code kept} to Config Admin's cache, as if a program had configured it without a file. */
     private static void storeGroupWithoutFile(TestHome home) throws Exception {
         try (Stream<Path> cache = Files.walk(home.folder().resolve("cache"))) {
             Path gone = cache.filter(file -> file.toString().endsWith("gone.config"))

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openqa.selenium.Keys;
 
-/** The console's page in a real browser, in states and sizes of a group that are described instead of brought about. */
+/** Tests the console page in a real browser. A fake node supplies the states and sizes of the group. */
 @Tag("full")
 class ConsolePageTest {
 
@@ -31,7 +31,10 @@ class ConsolePageTest {
             Map.of("BLOCKED", "is blocked at", "JOINING", "is looking for its group", "LEFT", "has left the group");
     private static final String FAILURE =
             "a model failed: com.example.orders.inventory.ReservationNotFoundException: 4711";
-    /** The list can't be clicked while a dialog is open. */
+    /**
+     * A script that selects a theme. A script is needed because the theme list cannot be clicked while a dialog is
+     * open.
+     */
     private static final String CHOOSE_THEME =
             "const list = document.querySelector('#theme'); list.value = '%s'; list.dispatchEvent(new Event('change'))";
 
@@ -253,7 +256,7 @@ class ConsolePageTest {
         browser.press(Keys.ENTER);
     }
 
-    /** The names of pods differ only at the end. */
+    /** Returns names like those of Kubernetes pods, which differ only at the end. */
     private static List<String> pods(int count) {
         return IntStream.range(0, count)
                 .mapToObj(i -> "orders-7d9f8b6c5-xm" + (char) ('b' + i / 10) + i % 10 + "q")
@@ -266,7 +269,7 @@ class ConsolePageTest {
             assertEquals(width, browser.widthAt(width), scene + " scrolls sideways");
             for (String theme : List.of("light", "dark")) {
                 browser.ask(CHOOSE_THEME.formatted(theme));
-                // Members move to their places after a change of the size.
+                // After a resize, the drawn members take a moment to move to their new positions.
                 Await.until(
                         scene + " is legible, " + width + " wide, " + theme,
                         () -> browser.ask(illegible).equals(List.of()),

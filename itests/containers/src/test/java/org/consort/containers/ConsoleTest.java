@@ -30,7 +30,7 @@ class ConsoleTest extends ContainerFixture {
     @Test
     void user_switches_the_stack_and_sees_a_member_crash_the_locks_and_a_blocked_group() throws Exception {
         int port = TestHome.freePort();
-        // Before the containers: without a browser there is nothing to start them for.
+        // Start the browser first, so that no containers are started if the browser is missing.
         try (Browser browser = new Browser()) {
             homes = TestHome.make(folder, "a", "b", "c");
             Path tokens = folder.resolve("tokens");

@@ -9,7 +9,7 @@ import java.util.Map;
 import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
-/** The distribution's {@code bin/consort}, as a person runs it. */
+/** Runs the distribution's {@code bin/consort} the way a user would. */
 final class ConsortScript {
 
     private ConsortScript() {}

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The error messages of the script. */
+/** Tests the error messages of {@code bin/consort}. */
 @Tag("full")
 class ConsortScriptTest {
 
@@ -110,7 +110,8 @@ class ConsortScriptTest {
     }
 
     /**
-     * As for services and in containers. The secret was once made in the new home's etc, which then looked complete.
+     * System services and containers often run without a home directory. Regression test: the secret used to be created
+     * in the new home's {@code etc} folder, which then looked as if it were fully populated.
      */
     @Test
     void a_user_without_a_home_directory_gets_the_whole_configuration() throws Exception {
@@ -136,7 +137,7 @@ class ConsortScriptTest {
                 Files.readString(home.resolve("etc/org.consort.group-main.cfg")).contains("\nsecurity = encrypted\n"));
     }
 
-    /** It was once taken for a new folder, and deleted with all that was in it. */
+    /** Regression test: an existing folder used to be mistaken for a new one, and was deleted with all its contents. */
     @Test
     void failed_create_keeps_the_existing_files_in_the_target_folder() throws Exception {
         Path file = Files.createFile(

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The base of tests with containers. After each test, it ends the containers in {@link #homes} and in
+ * The base class of tests that use containers. After each test, it stops the containers in {@link #homes} and in
  * {@link #containers}.
  */
 abstract class ContainerFixture {
@@ -33,7 +33,7 @@ abstract class ContainerFixture {
         }
     }
 
-    /** Creates the home of a group's only member. */
+    /** Creates the home for a group with a single member. */
     TestHome singleHome() throws IOException {
         homes = TestHome.make(folder, "a");
         return homes.get(0);

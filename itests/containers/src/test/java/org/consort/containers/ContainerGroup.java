@@ -13,13 +13,15 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.consort.processes.Await;
 import org.osgi.framework.BundleException;
 
-/** Containers of one group in this JVM, each with a bundle that puts load on it and counts the results. */
+/**
+ * The containers of one group, all in this JVM. Each container has a bundle that generates load and counts the results.
+ */
 final class ContainerGroup implements AutoCloseable {
 
     private final List<EmbeddedContainer> containers = new ArrayList<>();
     private final List<TestHome> homes;
 
-    /** What is done to each home before its container starts. */
+    /** Prepares each home before its container starts. */
     interface HomeSetup {
         void apply(TestHome home) throws Exception;
     }
@@ -68,7 +70,7 @@ final class ContainerGroup implements AutoCloseable {
         awaitProgress(get(number));
     }
 
-    /** Waits until lines that the container submits from now on are in the log. */
+    /** Waits until more than 20 further lines that the container submitted have been acknowledged. */
     private static void awaitProgress(EmbeddedContainer container) throws Exception {
         long before = number(container, "acknowledged");
         Await.until(
@@ -82,7 +84,7 @@ final class ContainerGroup implements AutoCloseable {
     }
 
     /**
-     * Has a member propose {@code PROTOCOL TRANSPORT}, and propose it again while an earlier change is still in
+     * Makes a member propose a stack, given as {@code PROTOCOL TRANSPORT}. Retries while an earlier change is still in
      * progress at any member.
      */
     void change(int number, String stack) throws Exception {
@@ -98,7 +100,10 @@ final class ContainerGroup implements AutoCloseable {
         System.out.println("to " + stack + ": " + ask(number, "report"));
     }
 
-    /** Ends the load, and waits until all have the same lines: each that was acknowledged once, and none twice. */
+    /**
+     * Stops the load and waits until all members have the same lines. Checks that no acknowledged line is lost and that
+     * no line is duplicated.
+     */
     void awaitEqual() throws Exception {
         for (EmbeddedContainer container : containers) {
             ask(container, "stop");
@@ -122,7 +127,7 @@ final class ContainerGroup implements AutoCloseable {
         assertNotEquals("0", ask(first, "report").get("lines"));
     }
 
-    /** Every submission was answered with its place in the log, or with BUSY. */
+    /** Asserts that every submission was either acknowledged or rejected with BUSY. */
     void assertOnlyBusy() {
         for (EmbeddedContainer container : containers) {
             Map<String, String> report = ask(container, "report");

@@ -11,12 +11,12 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A {@code curl} command from a document, parsed without a {@code curl}.
+ * A {@code curl} command from the documentation, parsed so that it can be sent without running {@code curl}.
  *
- * @param method of HTTP
- * @param address the whole of it
- * @param body of the request; empty if there is none
- * @param user as {@code NAME:PASSWORD}; empty for an anonymous request
+ * @param method the HTTP method
+ * @param address the complete URL
+ * @param body the request body; empty if there is none
+ * @param user the credentials as {@code NAME:PASSWORD}; empty for an anonymous request
  */
 record Curl(String method, String address, String body, String user) {
 
@@ -24,7 +24,7 @@ record Curl(String method, String address, String body, String user) {
         this(method, address, body, "");
     }
 
-    /** All that a document has in its blocks of code. */
+    /** Returns all {@code curl} commands in the code blocks of a document. */
     static List<Curl> in(Path document) throws java.io.IOException {
         List<Curl> all = new ArrayList<>();
         String[] blocks = Files.readString(document)
@@ -40,7 +40,10 @@ record Curl(String method, String address, String body, String user) {
         return all;
     }
 
-    /** Words of each line; a line does not end within quotation marks. */
+    /**
+     * Splits the text into commands, and each command into words. A line break inside single quotes does not end a
+     * command.
+     */
     private static List<List<String>> commands(String text) {
         List<List<String>> commands = new ArrayList<>();
         List<String> words = new ArrayList<>();
@@ -76,7 +79,7 @@ record Curl(String method, String address, String body, String user) {
                 case "-d", "--data-binary" -> body = words.get(++i);
                 case "-u" -> user = words.get(++i);
                 case "-N" -> {
-                    // Turns off buffering of the output, and nothing here buffers it.
+                    // This option turns off output buffering. It can be ignored, because nothing is buffered here.
                 }
                 default -> address = words.get(i);
             }
@@ -87,7 +90,7 @@ record Curl(String method, String address, String body, String user) {
         return new Curl(method.isEmpty() ? body.isEmpty() ? "GET" : "POST" : method, address, body, user);
     }
 
-    /** The same with other words in its address and body. */
+    /** Returns a copy in which a word is replaced in the address, the body and the credentials. */
     Curl with(String word, String replacement) {
         return new Curl(
                 method,

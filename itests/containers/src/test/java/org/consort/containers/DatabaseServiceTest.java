@@ -11,7 +11,7 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The database as a service of the container, whose bundle is updated while it is used and watched. */
+/** Tests the database as an OSGi service. Its bundle is updated while clients write to the database and watch it. */
 @Tag("full")
 class DatabaseServiceTest extends ContainerFixture {
 
@@ -52,7 +52,7 @@ class DatabaseServiceTest extends ContainerFixture {
         }
     }
 
-    /** What {@link Jars#databaseLoad} does in these containers. */
+    /** Returns a handle on the {@link Jars#databaseLoad} bundles in these containers. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
         return new LoadBundles(containers, "database", "acknowledged");
     }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The main job, end to end: processes, kill, join, another protocol and back, pause. */
+/** Runs the demo end to end with real processes: a kill, a join, a switch to another protocol and back, and a pause. */
 @Tag("full")
 class DemoTest {
 

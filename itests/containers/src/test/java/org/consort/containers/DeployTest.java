@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.osgi.framework.Bundle;
 
-/** Jars in {@code deploy/} replace bundles that are installed. */
+/** Tests that jars in {@code deploy/} replace installed bundles. */
 @Tag("full")
 class DeployTest extends ContainerFixture {
 
@@ -68,7 +68,7 @@ class DeployTest extends ContainerFixture {
         }
     }
 
-    /** The distribution as it is: which bundle manages {@code deploy/} depends on what starts first. */
+    /** Uses the unmodified distribution, because the start order decides which bundle manages {@code deploy/}. */
     @Test
     void a_jar_that_is_present_at_the_start_is_managed_like_any_other() throws Exception {
         TestHome home = singleHome();
@@ -92,7 +92,7 @@ class DeployTest extends ContainerFixture {
         awaitRuns(home, version);
     }
 
-    /** That one version of the bundle runs, and no other beside it. */
+    /** Waits until this version of the bundle is active and no other version is installed. */
     private static void awaitRuns(TestHome home, String version) throws Exception {
         String expected = NAME + " " + version + " Active";
         Await.until(expected, () -> runs(home).equals(List.of(expected)), () -> runs(home) + "\n" + home.log());

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The files for deploying the distribution: parsed, and run as far as possible without the system that they are for.
+ * Tests the deployment files of the distribution. The files are parsed, and run as far as that is possible without the
+ * target platform.
  */
 @Tag("full")
 class DeploymentTest {
@@ -45,8 +46,8 @@ class DeploymentTest {
     }
 
     /**
-     * Two processes with what Kubernetes would give two pods. Any other address than 127.0.0.1 has to be set up first
-     * on macOS, so this test needs Linux.
+     * Starts two processes with the environment and files that Kubernetes would give two pods. This test needs Linux,
+     * because macOS requires every loopback address other than 127.0.0.1 to be configured first.
      */
     @Test
     void pods_find_each_other_by_name_and_answer_their_probes() throws Exception {
@@ -79,14 +80,18 @@ class DeploymentTest {
             assertEquals(0, healthCheck(home(0)), log(0));
             pods.get(0).stop();
         }
-        // The add-on is a bundle there, and the JVM writes calls into its events that a bundle does not see by itself.
+        // In a container, the Flight Recorder add-on is a bundle. The JVM instruments its event classes with calls to
+        // classes that are not visible to a bundle by default.
         Program.jdk("jfr", "print", "--events", "consort.*", recording)
                 .run()
                 .expect(0)
                 .prints("consort.ViewInstalled {");
     }
 
-    /** The image's entry point, with what Kubernetes gives a pod. The file {@code hosts} replaces the name server. */
+    /**
+     * Returns the image's entry point, with the environment that Kubernetes gives a pod. The file {@code hosts}
+     * replaces DNS.
+     */
     private Program pod(int number, String address, String options) throws IOException {
         return Program.of(ConsortScript.distribution().resolve("deployment/container/entrypoint"))
                 .env("POD_NAME", home(number).getFileName())
@@ -106,7 +111,7 @@ class DeploymentTest {
         return Files.readString(home(pod).resolve("console"));
     }
 
-    /** The status and body of a page; status 0 if the port is closed. */
+    /** Fetches a page and returns its HTTP status and body. The status is 0 if the port is closed. */
     private static Result get(String page, String... headers) throws InterruptedException {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + page));
         if (headers.length > 0) {
@@ -120,19 +125,20 @@ class DeploymentTest {
         }
     }
 
-    /** What is mounted into the pods. */
+    /** Writes the configuration, the secrets and the hosts file that the pods would have mounted. */
     private void mount(KubernetesManifest manifest, String net) throws IOException {
         Path config = Files.createDirectories(folder.resolve("config"));
         Path secrets = Files.createDirectories(folder.resolve("secrets"));
         for (Map.Entry<?, ?> file : ((Map<?, ?>) manifest.get("ConfigMap", "data")).entrySet()) {
-            // These pods share one network stack.
+            // These pods share one network stack, so each must bind to its own address.
             Files.writeString(
                     config.resolve((String) file.getKey()),
                     ((String) file.getValue())
                             .replace("0.0.0.0", "${env:POD_IP}")
                             .replace("/run/secrets/consort", secrets.toString()));
         }
-        // The node reads this file in place. The entry point copies the other file, which others can read.
+        // The node reads the file "group" in place, so it must be private. The entry point copies the file "http",
+        // which other users can read.
         Files.setPosixFilePermissions(
                 Files.writeString(secrets.resolve("group"), "k1 = " + TOKEN + "\n"),
                 PosixFilePermissions.fromString("r--------"));
@@ -143,7 +149,7 @@ class DeploymentTest {
                 "127.0.0.1 localhost\n" + net + "1 " + service + "\n" + net + "2 " + service + "\n");
     }
 
-    /** The image's own check, in a shell. */
+    /** Runs the image's {@code HEALTHCHECK} command in a shell and returns its exit code. */
     private static int healthCheck(Path home) throws Exception {
         Matcher check = Pattern.compile("(?m)^HEALTHCHECK .* CMD (.*)$").matcher(shipped("container/Containerfile"));
         assertTrue(check.find());
@@ -192,7 +198,7 @@ class DeploymentTest {
         }
     }
 
-    /** The runbooks say {@code kubectl exec POD -- consort ...}. */
+    /** The runbooks use {@code kubectl exec POD -- consort ...}. */
     @Test
     void container_image_has_the_consort_command_on_its_path() throws Exception {
         Matcher path = Pattern.compile("(?m)^ENV (PATH=.*)$").matcher(shipped("container/Containerfile"));
@@ -205,7 +211,7 @@ class DeploymentTest {
                 .prints(distribution + "/bin/consort");
     }
 
-    /** Any other mode kills the helper that reports a crash, or makes a restart wait for it. */
+    /** Any other {@code KillMode} kills the crash reporter, or makes a restart wait for the crash reporter to exit. */
     @Test
     void systemd_signals_only_the_node_and_restarts_it_after_a_crash() throws Exception {
         assertEquals(
@@ -216,7 +222,7 @@ class DeploymentTest {
                         .toList());
     }
 
-    /** Skipped, and shown as that, where there is no {@code systemd-analyze}. */
+    /** Fails if {@code systemd-analyze} is not installed. */
     @Test
     void systemd_accepts_the_unit() throws Exception {
         Path unit = folder.resolve("consort.service");

@@ -17,24 +17,26 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * Runs the commands of a page of the documentation, and compares their output. An ellipsis on the page stands for
- * anything.
+ * Runs the commands on a documentation page and compares their output with the page. An ellipsis on the page matches
+ * any text.
  *
  * @param folder the working directory
- * @param programs a folder of programs beside those of the system
+ * @param programs a folder of additional programs, which is put first on the {@code PATH}
  */
 record DocumentedSession(Path folder, Path programs) {
 
     private static final Pattern CONSOLE = Pattern.compile("```console\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern STEP = Pattern.compile("\\$ (.*)\\n((?:[^$].*\\n)*)");
 
-    /** These are repeated until the output is that of the page; repeating them changes nothing. */
+    /**
+     * Matches the commands that are retried until their output matches the page. Repeating them has no side effects.
+     */
     private static final Pattern REPEATED =
             Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|inventory|ticket:next)\\b.*");
 
     private static final int COMMAND_SECONDS = 200;
 
-    /** A command and its output; empty if the output does not matter. */
+    /** A command and its expected output, which is empty if the output does not matter. */
     private record Step(String command, List<String> expected) {}
 
     /** Runs all commands of the page. */
@@ -71,7 +73,7 @@ record DocumentedSession(Path folder, Path programs) {
         return result.code() == 0 && matches(result, step);
     }
 
-    /** Whether the lines are those of the page; blanks count as one. */
+    /** Returns true if the output matches the lines on the page. A run of white space counts as a single space. */
     private static boolean matches(Result result, Step step) {
         List<String> output =
                 result.output().lines().map(DocumentedSession::flat).toList();

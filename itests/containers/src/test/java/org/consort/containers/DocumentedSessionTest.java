@@ -48,7 +48,7 @@ class DocumentedSessionTest {
         });
     }
 
-    /** Everything is built already, so the build is the only step that this test leaves out. */
+    /** The build is the only step of the tutorial that this test skips, because everything is built already. */
     @Test
     void the_tutorial_works_as_documented() throws Exception {
         homes = Stream.of("a", "b", "c")
@@ -59,7 +59,7 @@ class DocumentedSessionTest {
         program("programs/mvn", "case \" $* \" in *' install '*) exit 0 ;; esac\nexec " + maven + " \"$@\"");
         copy(Path.of("../../docs/templates"), folder.resolve("docs/templates"));
 
-        // Maven has fetched the feature's bundles, as dependencies of this module.
+        // Maven has already downloaded the feature's bundles, because they are dependencies of this module.
         String offline = "feature install --repository " + System.getProperty("consort.maven.repository");
 
         new DocumentedSession(folder, folder.resolve("programs"))

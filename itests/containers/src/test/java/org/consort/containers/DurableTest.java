@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Containers whose group's log is on disk, killed all at once, and then resized, upgraded and repaired under load, as
- * the runbook says.
+ * Tests the containers of a durable group. They are all killed at once. Then the group is resized, upgraded and
+ * repaired under load, following the runbooks.
  */
 @Tag("full")
 class DurableTest extends ContainerFixture {
@@ -43,7 +43,7 @@ class DurableTest extends ContainerFixture {
         for (int i = 0; i < 6; i++) {
             acknowledged.add(submit(homes.get(i % 3)));
         }
-        // Two of them lose their logs. They write new ones.
+        // Two members lose their log directories and must write new logs.
         for (TestHome home : homes.subList(0, 2)) {
             Files.move(home.folder().resolve("data/log-main"), home.folder().resolve("deleted"));
             Await.until("a new log", () -> home.log().contains("disk=works-again"), home::log);
@@ -131,7 +131,7 @@ class DurableTest extends ContainerFixture {
         documented(a, "shell", "stack set quorum storage=durable --force --yes");
     }
 
-    /** Runs a command that the runbook has, and returns its output. */
+    /** Runs a command, after checking that it appears in a runbook, and returns its output. */
     private String documented(TestHome home, String... words) throws Exception {
         String line = "consort " + String.join(" ", words);
         assertTrue(
@@ -144,7 +144,10 @@ class DurableTest extends ContainerFixture {
         return run(home, words).expect(0).output();
     }
 
-    /** Uses the node's own installation. A command of two words takes its options after both. */
+    /**
+     * Runs a command with the node's own copy of the distribution. {@code --home} is passed last, because options must
+     * follow both words of a two-word command.
+     */
     private Result run(TestHome home, String... words) throws Exception {
         Path script = folder.resolve("consort-" + home.name()).resolve("bin/consort");
         return Program.of(script, words, "--home", home.folder()).in(folder).run();
@@ -159,7 +162,10 @@ class DurableTest extends ContainerFixture {
         }
     }
 
-    /** All at once: none of them is in the group before a majority is. */
+    /**
+     * Starts the first three containers without waiting for each to join, because none can join until a majority is
+     * running. Then waits until all three have joined.
+     */
     private void startAll() throws Exception {
         for (TestHome home : homes.subList(0, 3)) {
             run(home, "start", "--wait", "1");

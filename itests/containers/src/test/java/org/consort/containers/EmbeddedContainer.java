@@ -38,7 +38,7 @@ import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 
-/** The distribution's bundles in a framework of this JVM, with a home of its own. */
+/** Runs the distribution's bundles in an OSGi framework inside this JVM, with its own home. */
 final class EmbeddedContainer implements AutoCloseable {
 
     private static final long STOP_MILLIS = 30_000;
@@ -98,14 +98,14 @@ final class EmbeddedContainer implements AutoCloseable {
         }
     }
 
-    /** Installs and starts a bundle of the test's own. */
+    /** Installs and starts a test bundle. */
     Bundle add(Path jar) throws BundleException {
         Bundle bundle = framework.getBundleContext().installBundle("file:" + jar);
         bundle.start();
         return bundle;
     }
 
-    /** The bundle of this symbolic name; there has to be one. */
+    /** Returns the bundle with this symbolic name. Fails unless there is exactly one. */
     Bundle bundle(String name) {
         List<Bundle> found = Stream.of(framework.getBundleContext().getBundles())
                 .filter(bundle -> name.equals(bundle.getSymbolicName()))
@@ -116,7 +116,7 @@ final class EmbeddedContainer implements AutoCloseable {
         return found.get(0);
     }
 
-    /** The symbolic names of the installed bundles, without the framework's. */
+    /** Returns the symbolic names of the installed bundles, except for the system bundle. */
     List<String> bundleNames() {
         return Stream.of(framework.getBundleContext().getBundles())
                 .skip(1)
@@ -124,14 +124,14 @@ final class EmbeddedContainer implements AutoCloseable {
                 .toList();
     }
 
-    /** Restarts a bundle with new classes, and all that depend on it. */
+    /** Refreshes a bundle, which restarts it and all dependent bundles with newly loaded classes. */
     CompletableFuture<Void> refresh(String name) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         framework.adapt(FrameworkWiring.class).refreshBundles(List.of(bundle(name)), event -> done.complete(null));
         return done;
     }
 
-    /** Stops the framework, and returns whether it has stopped in time. */
+    /** Stops the framework, and returns true if it stopped within the timeout. */
     boolean stop() throws BundleException, InterruptedException {
         framework.stop();
         return framework.waitForStop(STOP_MILLIS).getType() != FrameworkEvent.WAIT_TIMEDOUT;
@@ -153,13 +153,13 @@ final class EmbeddedContainer implements AutoCloseable {
                 .apply(command);
     }
 
-    /** A service whose type is the JDK's. */
+    /** Looks up a service that is registered under a JDK type. */
     <T> T service(Class<T> type, String filter) throws InvalidSyntaxException {
         Collection<ServiceReference<T>> found = framework.getBundleContext().getServiceReferences(type, filter);
         return framework.getBundleContext().getService(found.iterator().next());
     }
 
-    /** Registers a service with several of the JDK's types. */
+    /** Registers a service under several JDK types. */
     ServiceRegistration<?> register(List<Class<?>> types, Object object, Map<String, Object> properties) {
         return framework
                 .getBundleContext()
@@ -169,12 +169,12 @@ final class EmbeddedContainer implements AutoCloseable {
                         FrameworkUtil.asDictionary(properties));
     }
 
-    /** Registers a service whose type is the JDK's. */
+    /** Registers a service under a JDK type. */
     <T> ServiceRegistration<T> register(Class<T> type, T object, Map<String, Object> properties) {
         return framework.getBundleContext().registerService(type, object, FrameworkUtil.asDictionary(properties));
     }
 
-    /** A class of Consort's API, as the bundles of this container see it. */
+    /** Loads a class of Consort's API with the class loader that the bundles of this container use. */
     Class<?> apiClass(String name) throws Exception {
         awaitService("org.consort.Group", "");
         return find("org.consort.Group", "")
@@ -186,7 +186,7 @@ final class EmbeddedContainer implements AutoCloseable {
                 .loadClass(name);
     }
 
-    /** The problems that the container reports for files in {@code deploy/} that it does not use. */
+    /** Returns the problems that the container reports for rejected files in {@code deploy/}. */
     List<?> deployProblems() throws Exception {
         ServiceReference<?> reference =
                 find("org.consort.shell.DeployFolder", "").iterator().next();
@@ -194,7 +194,7 @@ final class EmbeddedContainer implements AutoCloseable {
         return (List<?>) deploy.getClass().getMethod("problems").invoke(deploy);
     }
 
-    /** The problems that {@code status} reports. */
+    /** Returns the problems that {@code status} reports. */
     String problems() throws Exception {
         Object problems = framework
                 .getBundleContext()
@@ -204,7 +204,9 @@ final class EmbeddedContainer implements AutoCloseable {
         return found.invoke(problems).toString();
     }
 
-    /** Runs a line in Gogo, and returns its output, followed by its failure. */
+    /**
+     * Runs a command line in the Gogo shell and returns its output, followed by the exception if the command failed.
+     */
     String shell(String line) throws Exception {
         String gogo = "org.apache.felix.service.command.";
         Object processor = framework
@@ -222,7 +224,7 @@ final class EmbeddedContainer implements AutoCloseable {
         }
     }
 
-    /** Waits until the output of a line contains a text. */
+    /** Repeats a shell command until its output contains the text. */
     void awaitOutput(String line, String text) {
         assertDoesNotThrow(() -> Await.until(
                 "'" + line + "' prints " + text + " at " + home.name(),
@@ -230,12 +232,12 @@ final class EmbeddedContainer implements AutoCloseable {
                 () -> assertDoesNotThrow(() -> shell(line))));
     }
 
-    /** What the container logged. */
+    /** Returns the container's log output. */
     String log() {
         return home.log();
     }
 
-    /** Waits for a service, and gives its properties. */
+    /** Waits for a service and returns its properties. */
     Map<String, Object> awaitService(String type, String filter) throws Exception {
         Await.until(type + filter, () -> !find(type, filter).isEmpty(), home::log);
         ServiceReference<?> reference = find(type, filter).iterator().next();
@@ -261,7 +263,7 @@ final class EmbeddedContainer implements AutoCloseable {
         }
     }
 
-    /** Why the group is not active. */
+    /** Returns the reason why the group is not active. */
     String why() throws Exception {
         return String.valueOf(ask("stateDetail"));
     }
@@ -278,8 +280,8 @@ final class EmbeddedContainer implements AutoCloseable {
     }
 
     /**
-     * The result of a chain of calls on the group, without arguments. Its types are the bundles' own, and unknown to
-     * this JVM.
+     * Calls a chain of no-argument methods, starting at the group, and returns the last result. Uses reflection,
+     * because the types are loaded by the bundles' class loaders and differ from those of the test.
      */
     Object ask(String... methods) throws Exception {
         BundleContext context = framework.getBundleContext();

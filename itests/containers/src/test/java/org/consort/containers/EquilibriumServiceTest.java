@@ -10,7 +10,7 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Equilibrium agreement as a service of the container, whose bundle is updated while all members propose. */
+/** Tests equilibrium agreement as an OSGi service. Its bundle is updated while all members propose values. */
 @Tag("full")
 class EquilibriumServiceTest extends ContainerFixture {
 
@@ -35,8 +35,8 @@ class EquilibriumServiceTest extends ContainerFixture {
     }
 
     /**
-     * What {@link Jars#equilibriumLoad} does in these containers: what a member proposes is learned, although all
-     * continue to propose.
+     * Returns a handle on the {@link Jars#equilibriumLoad} bundles in these containers. Progress means that a member's
+     * proposals are learned, even though all members keep proposing.
      */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
         return new LoadBundles(containers, "equilibrium", "learned");

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The stack of a group behind the etcd front end, with and without a configured protocol. */
+/** Tests which stack a group with the etcd front end uses, with and without a configured protocol. */
 @Tag("full")
 @NeedsAddons
 class EtcdDefaultStackTest extends ContainerFixture {

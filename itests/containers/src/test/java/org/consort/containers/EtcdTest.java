@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The original etcdctl against {@code consort etcd}. {@code .ci/outside etcd} checks that etcd itself prints the same
- * session.
+ * Runs the original etcdctl against {@code consort etcd}. {@code .ci/outside etcd} checks that the same session
+ * produces the same output with etcd itself.
  */
 @Tag("full")
 @NeedsAddons

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** A request that fails throws, and the exception says what happened to it. */
+/** Tests that a failed request throws an exception that reports the request's outcome. */
 class FailedRequestsTest {
 
     private static final Key KEY = Key.of("key");

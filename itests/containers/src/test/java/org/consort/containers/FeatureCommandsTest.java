@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Features, as operators see them: the commands, the HTTP API and readiness. All tests share one group, and leave it
- * without features.
+ * Tests the operator's interface to features: the commands, the HTTP API and readiness. All tests share one group, and
+ * each test leaves the group without features.
  */
 @Tag("full")
 @NeedsAddons
@@ -42,7 +42,7 @@ class FeatureCommandsTest {
     private static final String SECRET_FEATURE =
             "{\"id\": \"org.example:secret:1\", \"configurations\": {\"org.example.db\": {\"password\": \"sesame\"}}}";
 
-    /** More than the limit for other request bodies, and more than a socket buffers. */
+    /** A jar size that exceeds both the limit for other request bodies and the size of a socket buffer. */
     private static final int JAR_BYTES = 8 << 20;
 
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
@@ -74,7 +74,7 @@ class FeatureCommandsTest {
         TestHome.destroy(homes);
     }
 
-    /** Runs the script in the folder with the features, which is not a home. */
+    /** Runs {@code bin/consort} in the folder that contains the feature files. That folder is not a home. */
     private static Result consort(String arguments) throws IOException, InterruptedException {
         String script = ConsortScript.distribution().resolve("bin/consort").toString();
         return Program.of("sh", "-c", script + " " + arguments).in(folder).run();
@@ -227,7 +227,7 @@ class FeatureCommandsTest {
                 new Curl("GET", "http://" + SERVERS.get(1) + "/health/ready", "").request(), BodyHandlers.ofString());
     }
 
-    /** The tutorial's test installs the file. */
+    /** The test of the tutorial installs this feature file, so it is not installed here. */
     @Test
     void features_guide_and_tutorial_both_contain_the_template_feature() throws IOException {
         String feature = Files.readString(DOCS.resolve("templates/feature/checks.json"));

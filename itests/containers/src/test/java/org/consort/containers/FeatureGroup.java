@@ -20,11 +20,12 @@ import org.consort.processes.Await;
 import org.consort.processes.ProcessCluster;
 
 /**
- * Containers of one group, in separate processes, and a check of what they run that does not rely on Consort's reports.
+ * The containers of one group, in separate processes. Checks which bundles and configurations they run without relying
+ * on Consort's own reports.
  */
 final class FeatureGroup implements AutoCloseable {
 
-    /** Each property selects three of five members. */
+    /** The node properties, one entry for each member. Each property selects three of the five members. */
     private static final List<String> PROPERTIES =
             List.of("role=worker", "role=worker, zone=east", "zone=east", "role=worker", "zone=east");
 
@@ -33,7 +34,7 @@ final class FeatureGroup implements AutoCloseable {
     final ProcessCluster cluster;
     private final Path folder;
 
-    /** What each member runs without any feature. */
+    /** The inventory of each member when no feature is installed. */
     private final Map<FeatureNode, Set<String>> base = new HashMap<>();
 
     /** Prepares up to five homes, but starts nothing. Closing the group closes the cluster. */
@@ -72,14 +73,14 @@ final class FeatureGroup implements AutoCloseable {
     }
 
     /**
-     * Waits until all nodes are ready members of one view, and no deployment is in progress. Returns their common
-     * position.
+     * Waits until all nodes are ready members of one view and no deployment is in progress. Returns the
+     * {@code FeatureNode.position()} that they all report.
      */
     Map<String, String> awaitIdle() throws Exception {
         return awaitIdle(nodes);
     }
 
-    /** The same, for a view of exactly these nodes. */
+    /** Waits until exactly these nodes form the view, all are ready, and no deployment is in progress. */
     Map<String, String> awaitIdle(List<FeatureNode> members) throws Exception {
         Map<String, String> position = new TreeMap<>();
         Await.until(members + " are idle", () -> areIdle(members, position), () -> diagnostics(members));
@@ -111,8 +112,8 @@ final class FeatureGroup implements AutoCloseable {
     }
 
     /**
-     * Waits until these members are idle, and takes their inventories. Repeats that only if the view has changed
-     * meanwhile.
+     * Waits until these members are idle and returns their inventories. Retries only if the view has changed in the
+     * meantime.
      */
     Map<FeatureNode, Set<String>> idleInventories(List<FeatureNode> members) throws Exception {
         Map<FeatureNode, Set<String>> inventories = new HashMap<>();
@@ -126,7 +127,10 @@ final class FeatureGroup implements AutoCloseable {
         return inventories;
     }
 
-    /** What the members lack, and what they have too much, if they should run these features. */
+    /**
+     * Compares the inventories with what these features require, and returns a line for each missing or unexpected
+     * item.
+     */
     List<String> differences(Map<FeatureNode, Set<String>> inventories, Collection<TestFeature> features)
             throws Exception {
         List<String> differences = new ArrayList<>();
@@ -155,7 +159,9 @@ final class FeatureGroup implements AutoCloseable {
         return rest;
     }
 
-    /** The members that have called the activator of this version's plug-in, in that order. */
+    /**
+     * Returns the members that have called the activator of this feature version's plug-in, in the order of the calls.
+     */
     List<FeatureNode> starts(TestFeature feature) throws IOException {
         try (Stream<String> lines = Files.lines(folder.resolve("starts"))) {
             return lines.flatMap(line -> nodes.stream().filter(node -> line.equals(feature.plugin(node.home))))
@@ -167,7 +173,7 @@ final class FeatureGroup implements AutoCloseable {
         Await.until(member + " starts " + feature, () -> starts(feature).contains(member), () -> diagnostics(nodes));
     }
 
-    /** The status of these members. */
+    /** Returns the status of these members, for use in failure messages. */
     String diagnostics(List<FeatureNode> members) {
         StringBuilder all = new StringBuilder("the logs are in " + folder + "\n");
         try {

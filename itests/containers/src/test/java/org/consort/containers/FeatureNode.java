@@ -27,8 +27,8 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * A container in its own process, to which features are deployed. Commands go straight to the socket of its shell: that
- * also reaches into a network namespace, and saves the start of a client JVM.
+ * A container in its own process, to which features are deployed. Commands are sent directly to the Unix socket of its
+ * shell. This also works across network namespaces, and avoids starting a client JVM.
  */
 final class FeatureNode {
 
@@ -47,9 +47,9 @@ final class FeatureNode {
 
     /** The faults that a test can inject into the plug-in of a {@link TestFeature}. */
     enum Behaviour {
-        /** Its activator blocks until it is interrupted. */
+        /** The plug-in's activator blocks until it is interrupted. */
         BLOCK,
-        /** Its activator blocks, even if it is interrupted. */
+        /** The plug-in's activator blocks, even if it is interrupted. */
         IGNORE_INTERRUPTS,
         THROW,
         BE_UNHEALTHY
@@ -119,7 +119,10 @@ final class FeatureNode {
         return command;
     }
 
-    /** The launcher's {@code Client} describes the protocol. */
+    /**
+     * Sends a command to the shell's socket and returns its exit code. The launcher's {@code Client} class describes
+     * the protocol.
+     */
     private int send(String line, StringBuffer output) {
         Path socket = home.folder().resolve("run/shell.sock");
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
@@ -139,7 +142,7 @@ final class FeatureNode {
         }
     }
 
-    /** Begins to install or update a feature. */
+    /** Starts to install or update a feature, without waiting for the result. */
     Command deploy(String verb, TestFeature feature, String options) throws IOException {
         return begin("feature %s '%s' --where '%s' %s".formatted(verb, feature.write(), feature.where(), options));
     }
@@ -149,8 +152,8 @@ final class FeatureNode {
     }
 
     /**
-     * Lines for the framework's bundles, Config Admin's configurations, and the files that the node stores for
-     * features.
+     * Returns one line for each bundle in the framework, each configuration in Config Admin, and each file that the
+     * node stores for features.
      */
     Set<String> inventory() throws InterruptedException {
         Set<String> lines =
@@ -166,8 +169,8 @@ final class FeatureNode {
     }
 
     /**
-     * The values of {@link org.consort.containers.load.FrameworkProbe#position}; empty unless the node is an active
-     * member.
+     * Returns the values that {@link org.consort.containers.load.FrameworkProbe#position} reports, such as the members
+     * and the current deployment. The map is empty unless the node is an active member.
      */
     Map<String, String> position() throws IOException, InterruptedException {
         Result answer = shell("test:position");
@@ -180,7 +183,7 @@ final class FeatureNode {
 
     // ---- plug-ins
 
-    /** Makes this version of the feature misbehave here, until the returned file is deleted. */
+    /** Injects a fault into this version of the feature on this node, until the returned file is deleted. */
     Path order(TestFeature feature, Behaviour behaviour) throws IOException {
         return Files.createFile(home.folder().resolveSibling(feature.plugin(home) + "." + behaviour));
     }

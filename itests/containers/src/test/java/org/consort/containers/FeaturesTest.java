@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Features in three containers. Each test begins with a group that runs some version of the feature {@code shop} and
- * nothing else, and leaves it so for the next test. After a failure, the next test makes a new group.
+ * Tests features in three containers. Each test starts with a group that runs some version of the feature {@code shop}
+ * and no other feature, and must leave the group in that state. After a test fails, the next test creates a new group.
  */
 @Tag("full")
 @NeedsAddons
@@ -206,7 +206,7 @@ class FeaturesTest {
         }
     }
 
-    /** The data areas of the bundles of features, in Felix's cache. */
+    /** Returns the data areas in Felix's cache of the bundles that belong to features. */
     private static List<Path> dataAreas(FeatureNode node) throws IOException {
         List<Path> areas = new ArrayList<>();
         try (Stream<Path> bundles = Files.list(node.home.folder().resolve("cache/bundles"))) {
@@ -259,7 +259,10 @@ class FeaturesTest {
         group.assertRuns(shop);
     }
 
-    /** The first replica of a service becomes its primary. */
+    /**
+     * Installs the cash register feature so that this node is the primary. The first replica of a service becomes its
+     * primary, so the other nodes are blocked until then.
+     */
     private void installRegistersWithPrimary(FeatureNode primary) throws Exception {
         TestFeature registers = next("registers").providingRegisters();
         List<Path> orders = new ArrayList<>();
@@ -303,7 +306,10 @@ class FeaturesTest {
         return new TestFeature(folder, name, ++versions);
     }
 
-    /** A feature with a bundle that exports the interface of the cash registers, and calls them. */
+    /**
+     * Returns a feature with a bundle that exports the interface of the cash register services and calls those
+     * services.
+     */
     private static TestFeature callers() throws IOException {
         Map<String, String> headers = Map.of(
                 "Bundle-SymbolicName", "clients",

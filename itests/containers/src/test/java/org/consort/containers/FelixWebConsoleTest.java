@@ -27,7 +27,7 @@ class FelixWebConsoleTest extends ContainerFixture {
     void stack_selected_on_the_configuration_page_is_adopted_by_the_group() throws Exception {
         int port = TestHome.freePort();
         String address = "127.0.0.1:" + port + "/system/console/";
-        // Before the containers: without a browser there is nothing to start them for.
+        // Start the browser first, so that no containers are started if the browser is missing.
         try (Browser browser = new Browser()) {
             homes = TestHome.make(folder, "a", "b");
             homes.get(0).configure("org.consort.http", "port = " + port, "webconsole = true");
@@ -66,7 +66,7 @@ class FelixWebConsoleTest extends ContainerFixture {
         }
     }
 
-    /** Has a node look for a group whose seed is not there, which the list of groups has to show. */
+    /** Configures a group whose seed is unreachable, and waits until the list of groups shows the problem. */
     private void awaitProblem(Browser browser, String address) throws Exception {
         homes.get(0).configure("org.consort.group-lost", "name = lost", "seeds = 127.0.0.1:9");
         Await.until(
@@ -78,7 +78,7 @@ class FelixWebConsoleTest extends ContainerFixture {
                 () -> browser.text("#groups"));
     }
 
-    /** The status of a request; 0 if the port is closed. */
+    /** Requests the console's bundle list and returns the HTTP status, or 0 if the port is closed. */
     private static int status(String address, String user) throws Exception {
         String encoded = Base64.getEncoder().encodeToString(user.getBytes(StandardCharsets.UTF_8));
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + address + "bundles"))

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An operator at one of three containers, whose group can order nothing since the two others are silent without being
- * proven dead.
+ * Tests forcing a stack change at one of three containers. The group is blocked because the other two containers do not
+ * respond but are not known to have crashed.
  */
 @Tag("full")
 class ForcedStackTest extends ContainerFixture {

@@ -58,8 +58,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads the log and the backup that each release wrote. Never change these files: if this test fails, so would a user's
- * upgrade. Both have the same data twice, once in the snapshot and once in the entries after it.
+ * Reads the log and the backup that each release wrote. Never change these files: if this test fails, a user's upgrade
+ * would fail too. The log and the backup each contain the same data twice, once in the snapshot and once in the entries
+ * after it.
  */
 @NeedsAddons
 class FrozenFilesTest {
@@ -141,7 +142,7 @@ class FrozenFilesTest {
             String suffix, String ours, String newer) throws Exception {
         Path release = RELEASES.resolve("0.1");
         copy(suffix.equals("backup") ? release : release.resolve(LOG), log);
-        // Nothing but its first bytes need be familiar.
+        // The node must recognize the newer format from the first bytes alone.
         Files.writeString(file(suffix), newer + "\n" + "?".repeat(100));
 
         assertRefused("format '" + newer + "'", "reads '" + ours + "'");
@@ -149,7 +150,7 @@ class FrozenFilesTest {
 
     @Test
     void group_state_in_a_newer_format_is_rejected_with_the_format_name() throws Exception {
-        // The version follows the length of the first piece.
+        // The format version is the byte after the length of the snapshot's first piece.
         rewriteSnapshot(
                 content -> content.substring(0, Integer.BYTES) + (char) 99 + content.substring(Integer.BYTES + 1));
 
@@ -158,7 +159,7 @@ class FrozenFilesTest {
 
     @Test
     void model_state_in_a_newer_format_is_rejected_with_the_format_name() throws Exception {
-        // CDB4, in little-endian order
+        // "4BDC" is the format tag CDB4 in little-endian byte order.
         rewriteSnapshot(content -> content.replace("4BDC", "5BDC"));
 
         assertRefused("model 'database' has format 'CDB5'");
@@ -177,7 +178,7 @@ class FrozenFilesTest {
         try (Node node = start(data)) {
             Group group = join(node);
             group.joined().join();
-            // The log and the backup then span two epochs.
+            // Change the stack, so that the log and the backup span two epochs.
             group.admin()
                     .changeStack(group.stack().with("window.bytes", "65536"))
                     .join();

@@ -26,9 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * An update during which the disk of one member fills up, in each phase. Each home is a small file system in memory.
- * Members are updated from the youngest to the oldest, and an activator that blocks holds the update at the wanted
- * point.
+ * Tests a feature update during which the disk of one member fills up, once in each phase of the update. Each home is a
+ * small in-memory file system. Members are updated from the youngest to the oldest, and a blocking activator pauses the
+ * update at the desired point.
  */
 @Tag("outside")
 @NeedsAddons
@@ -80,8 +80,8 @@ class FullDiskDeploymentTest {
     }
 
     /**
-     * The new version has a jar of 2.5 MB. Either it can't be stored at all, or only in part, or the framework can't
-     * copy it.
+     * The new version has a jar of 2.5 MB. Depending on the free space, the jar cannot be stored at all, can be stored
+     * only in part, or cannot be copied by the framework.
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000_000, 4_000_000})
@@ -131,8 +131,8 @@ class FullDiskDeploymentTest {
     }
 
     /**
-     * The members must run the version while the disk is still full. The restart shows that the member's files are
-     * intact.
+     * Asserts that the members run this version while the disk is still full. Then frees the disk and restarts all
+     * members, which shows that the files on that disk are intact.
      */
     private void assertRunsAlsoAfterRestart(TestFeature version, FeatureNode full) throws Exception {
         group.assertRuns(version);

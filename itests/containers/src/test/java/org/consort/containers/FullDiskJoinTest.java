@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A sponsor needs its disk only for a slow joiner. This takes real threads, because the snapshot's writer waits for a
- * fast one.
+ * Tests that a sponsor needs disk space only if the joiner is slow. The test needs real threads, because the thread
+ * that writes the snapshot waits for a fast joiner.
  */
 @Tag("full")
 class FullDiskJoinTest {
@@ -63,7 +63,7 @@ class FullDiskJoinTest {
         return ConsortNode.open(NodeSettings.named(name).with("tcp", "port", "0"), modules, environment);
     }
 
-    /** Its state is much larger than the sponsor's buffer. */
+    /** A model whose state is much larger than the sponsor's buffer. */
     private final class LargeModel implements ModelFactory, Model, StateMachine {
         @Override
         public String name() {

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the command in each model's guide, and kills a member halfway. */
+/** Runs the example command from each model's guide, and kills a member halfway through. */
 @Tag("full")
 class GuideExamplesTest {
 
@@ -101,7 +101,10 @@ class GuideExamplesTest {
         ConsortScript.run("example", "databse").expect(1).prints("database");
     }
 
-    /** Kills the bootstrap node when it prints this text. Returns the result that all members have printed. */
+    /**
+     * Runs a guide's example and kills the bootstrap node when it prints the text {@code halfway}. Returns the result,
+     * which all members must have printed.
+     */
     private String runAndKill(String guide, String halfway) throws Exception {
         try (NodeProcess command = start(guide)) {
             awaitOutput("member-0 " + halfway);
@@ -128,7 +131,10 @@ class GuideExamplesTest {
                 .start();
     }
 
-    /** The processes that are still running, oldest first. A zombie has no command. */
+    /**
+     * Returns the member processes that are still running, oldest first. Zombie processes have no command and are
+     * filtered out.
+     */
     private List<ProcessHandle> members() throws Exception {
         return find("is process (\\d+)", printed()).stream()
                 .map(line -> ProcessHandle.of(Long.parseLong(line.group(1))))

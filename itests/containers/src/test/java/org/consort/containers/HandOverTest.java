@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The planned stop of a real container with a job. */
+/** Tests the planned shutdown of a real container that is running a job. */
 @Tag("full")
 @NeedsAddons
 class HandOverTest {

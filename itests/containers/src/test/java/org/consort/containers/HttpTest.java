@@ -23,7 +23,7 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Containers of which nothing is used but HTTP. */
+/** Tests containers through their HTTP API only. */
 @Tag("full")
 @NeedsAddons
 class HttpTest extends ContainerFixture {
@@ -78,7 +78,7 @@ class HttpTest extends ContainerFixture {
         return read.get("receipt");
     }
 
-    /** The ids of all messages that a server has seen, until this one. */
+    /** Returns the IDs of all messages that a server has delivered, up to and including {@code last}. */
     private List<String> messagesUntil(int server, String last) throws IOException, InterruptedException {
         List<String> ids = new ArrayList<>();
         try (BufferedReader lines = events(servers.get(server) + GROUPS + "/events?after=0:0")) {
@@ -158,7 +158,8 @@ class HttpTest extends ContainerFixture {
             }
             HttpResponse<String> response = client.send(request.request(), BodyHandlers.ofString());
             JsonNode answer = openApi.check(request, response.statusCode(), response.body());
-            // No bundle here handles changes of the type that stands for the reader's own.
+            // The manual uses "TYPE" as a placeholder for the reader's own change type, and no bundle here handles that
+            // type.
             int expected = request.body().contains("\"TYPE\"") ? 404 : 200;
             assertEquals(expected, response.statusCode(), request + ": " + response.body());
             lock = answer.has("token") ? answer : lock;
@@ -246,7 +247,7 @@ class HttpTest extends ContainerFixture {
         malformed.send(10_000);
 
         assertEquals(before, state(server));
-        // Whoever can write there can have members run anything.
+        // Anyone who can write to the table scheduler.jobs can make the members run arbitrary commands.
         String row = "{\"steps\": [{\"do\": \"put\", \"table\": \"scheduler.jobs\", \"key\": \"x\", \"text\": \"x\"}]}";
         assertEquals(401, status(new Curl("POST", server + GROUPS + "/transactions", row)));
         assertEquals(401, status(new Curl("PUT", server + GROUPS + "/tables/scheduler.jobs/row?key=x", "x")));
@@ -286,7 +287,7 @@ class HttpTest extends ContainerFixture {
         home.run("status").prints("ACTIVE").prints(pid + ".cfg is not used");
     }
 
-    /** All that a request could change. */
+    /** Returns all server state that a request could change, as text. */
     private String state(String server) throws Exception {
         StringBuilder all = new StringBuilder();
         for (String path : List.of(

@@ -23,12 +23,12 @@ import java.util.stream.Stream;
 /** Makes bundles for tests. */
 final class Jars {
 
-    /** The package of the bundles' classes. */
+    /** The package that contains the classes of the test bundles. */
     static final String LOAD = "org.consort.containers.load";
 
     private Jars() {}
 
-    /** The distribution's jar of a bundle, by the beginning of its file's name. */
+    /** Returns the distribution's jar whose file name starts with this bundle name. */
     static Path of(String bundle) throws IOException {
         try (Stream<Path> jars = Files.walk(ConsortScript.distribution().resolve("bundles"))) {
             return jars.filter(jar -> jar.getFileName().toString().matches(bundle + "-\\d.*"))
@@ -37,42 +37,42 @@ final class Jars {
         }
     }
 
-    /** Apache Ratis, which a container runs only on request. */
+    /** Returns the bundle for Apache Ratis, which a container does not install by default. */
     static Path ratis() {
         return ConsortScript.distribution().resolve("examples/consort-ratis.jar");
     }
 
-    /** The bundle that puts load on its container's group. */
+    /** Builds the bundle that submits messages to its container's group. */
     static Path messageLoad(Path folder) throws IOException {
         return user(folder, "test-load", "org.consort,org.consort.control", "MessageLoad", "Load", "LogLines");
     }
 
-    /** The bundle that writes to its container's database. */
+    /** Builds the bundle that writes to its container's database. */
     static Path databaseLoad(Path folder) throws IOException {
         return user(folder, "test-database", "org.consort,org.consort.database", "DatabaseLoad", "Load");
     }
 
-    /** The bundle that writes to its container's shared memory. */
+    /** Builds the bundle that writes to its container's shared memory. */
     static Path memoryLoad(Path folder) throws IOException {
         return user(folder, "test-memory", "org.consort,org.consort.memory", "MemoryLoad", "Load");
     }
 
-    /** The bundle that proposes to its container's agreements. */
+    /** Builds the bundle that proposes values to its container's agreements. */
     static Path equilibriumLoad(Path folder) throws IOException {
         return user(folder, "test-equilibrium", "org.consort,org.consort.equilibrium", "EquilibriumLoad", "Load");
     }
 
-    /** The bundle that releases nothing when it stops. */
+    /** Builds the bundle that does not release what it has acquired when it stops. */
     static Path carelessHolder(Path folder) throws IOException {
         return user(folder, "test-holder", "org.consort,org.consort.database,org.consort.memory", "CarelessHolder");
     }
 
-    /** The bundle that waits until the node has left its group. */
+    /** Builds the bundle that waits until the node has left its group. */
     static Path waiter(Path folder) throws IOException {
         return user(folder, "test-waiter", "org.consort,org.osgi.service.cm", "Waiter");
     }
 
-    /** A bundle without Consort's packages, whose component needs a condition. */
+    /** Builds a bundle that imports no Consort packages and whose component requires an OSGi condition. */
     static Path conditional(Path folder, String name, String version, String conditionId) throws IOException {
         Map<String, String> headers = Map.of(
                 "Bundle-SymbolicName",
@@ -92,7 +92,7 @@ final class Jars {
         return jar;
     }
 
-    /** The bundle that has services replicated, and calls them. */
+    /** Builds the bundle that registers replicated services and calls them. */
     static Path serviceLoad(Path folder) throws IOException {
         return user(
                 folder,
@@ -104,7 +104,7 @@ final class Jars {
                 "CashRegisterObject");
     }
 
-    /** The bundle that provides the service of the HTTP examples. */
+    /** Builds the bundle that provides the service used in the HTTP examples. */
     static Path serviceProvider(Path folder) throws IOException {
         return user(
                 folder,
@@ -115,37 +115,40 @@ final class Jars {
                 "CashRegisterObject");
     }
 
-    /** The bundle that watches what the scheduler records. */
+    /** Builds the bundle that watches the scheduler's records. */
     static Path schedulerLoad(Path folder) throws IOException {
         return user(
                 folder, "test-scheduler", "org.consort,org.consort.database,org.consort.scheduler", "SchedulerLoad");
     }
 
-    /** The bundle with a protocol that fails on demand. */
+    /** Builds the bundle with a protocol that fails on demand. */
     static Path faultyProtocol(Path folder) throws IOException {
         return user(folder, "test-faulty", "org.consort,org.consort.spi,org.consort.spi.protocol", "FaultyProtocol");
     }
 
-    /** The bundle that shows what its container runs. */
+    /** Builds the bundle that reports the bundles and configurations in its container. */
     static Path frameworkProbe(Path folder) throws IOException {
         String imports = "org.consort,org.consort.feature,org.osgi.framework.wiring,org.osgi.service.cm";
         return user(folder, "test-probe", imports, "FrameworkProbe");
     }
 
-    /** One of two builds of a model. */
+    /**
+     * Builds the bundle with the counter model: the newer version if {@code isNext} is true, otherwise the older
+     * version.
+     */
     static Path counter(Path folder, boolean isNext) throws IOException {
         String[] classes = isNext ? new String[] {"NextCounter", "Counter"} : new String[] {"Counter"};
         return user(folder, "test-counter", "org.consort,org.consort.spi,org.consort.spi.model", classes);
     }
 
-    /** A user's bundle; its first class is the activator. */
+    /** Builds an application bundle. The first class is its activator. */
     private static Path user(Path folder, String name, String imports, String... classes) throws IOException {
         Map<String, String> headers =
                 Map.of("Bundle-SymbolicName", name, "Import-Package", "org.osgi.framework," + imports);
         return bundle(folder.resolve(name + ".jar"), headers, LOAD, classes);
     }
 
-    /** A bundle with classes of one package of the tests; the first is the activator. */
+    /** Builds a bundle from test classes of one package. The first class is its activator. */
     static Path bundle(Path jar, Map<String, String> headers, String packageName, String... classes)
             throws IOException {
         Manifest manifest = new Manifest();
@@ -166,7 +169,7 @@ final class Jars {
         return jar;
     }
 
-    /** The class files of these classes and of all that are nested in them. */
+    /** Returns the class files of these classes and of all their nested classes. */
     private static List<Path> compiled(String folder, String... classes) throws IOException {
         URL root = Jars.class.getProtectionDomain().getCodeSource().getLocation();
         try (Stream<Path> files = Files.list(Path.of(URI.create(root + folder)))) {
@@ -177,12 +180,15 @@ final class Jars {
         }
     }
 
-    /** Another version of a bundle, 0.1.1, in which a class has this wire version for the one it has. */
+    /**
+     * Returns a copy of a bundle, with bundle version 0.1.1, in which the factory class declares the given wire version
+     * instead of 1.0.
+     */
     static Path withWireVersion(String bundle, String factory, String wire, Path folder) throws IOException {
         Path copy = folder.resolve(bundle + "-" + wire + ".jar");
         return copy(of(bundle), copy, Map.of("Bundle-Version", "0.1.1"), (name, bytes) -> {
             if (name.equals(factory)) {
-                // A string of the constant pool: its tag, its length, its letters.
+                // Patch the string in the constant pool, where it is stored as a tag, a length and the characters.
                 String pool = new String(bytes, StandardCharsets.ISO_8859_1);
                 String patched = pool.replace("\1\0\0031.0", "\1\0\003" + wire);
                 if (patched.equals(pool)) {
@@ -194,7 +200,7 @@ final class Jars {
         });
     }
 
-    /** The same bundle with other headers; an empty value takes a header away. */
+    /** Returns a copy of a bundle in which these manifest headers are set. An empty value clears a header. */
     static Path with(Path jar, Path copy, Map<String, String> headers) throws IOException {
         return copy(jar, copy, headers, (name, bytes) -> bytes);
     }

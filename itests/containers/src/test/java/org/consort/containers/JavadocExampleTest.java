@@ -18,7 +18,7 @@ import org.consort.service.Replicated;
 import org.consort.service.Services;
 import org.junit.jupiter.api.Test;
 
-/** The example in the Javadoc of {@link Services} runs as printed, at a real node. */
+/** Checks that the example in the Javadoc of {@link Services} runs unchanged on a real node. */
 class JavadocExampleTest {
 
     /** The interface that callers see. */

@@ -11,7 +11,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
-/** What the distribution has for Kubernetes, read as maps and lists. */
+/** The distribution's Kubernetes manifest, parsed into maps and lists. */
 final class KubernetesManifest {
 
     private final List<Object> objects = new ArrayList<>();
@@ -23,8 +23,8 @@ final class KubernetesManifest {
     }
 
     /**
-     * What stands at a path below the object 'consort' of this kind, or below {@code KIND/NAME}; numbers are places in
-     * lists.
+     * Returns the value at a path inside a Kubernetes object. The object is given as {@code KIND/NAME}, or as a kind
+     * alone if its name is 'consort'. Numbers in the path are list indexes.
      */
     Object get(String kind, Object... path) {
         String wanted = kind.contains("/") ? kind : kind + "/consort";
@@ -40,14 +40,14 @@ final class KubernetesManifest {
         return at;
     }
 
-    /** The container of the pods. */
+    /** Returns the value at a path inside the container specification of the pods. */
     Object container(Object... path) {
         List<Object> whole = new ArrayList<>(List.of("spec", "template", "spec", "containers", 0));
         whole.addAll(List.of(path));
         return get("StatefulSet", whole.toArray());
     }
 
-    /** The number of a port that has a name. */
+    /** Returns the number of the container port with this name. */
     int port(String name) {
         return ((List<?>) container("ports"))
                 .stream()

@@ -89,12 +89,12 @@ class LargeServiceTest {
     public interface Archive {
         void add(byte[] block);
 
-        /** The number of blocks, and their checksum. */
+        /** Returns the number of blocks and their checksum. */
         @ReadOnly
         String contents();
     }
 
-    /** The service's object, and the program of a node. */
+    /** The implementation of the service, which is also the main class of each node process. */
     static final class Archivist implements Archive, Replicated {
         private final List<byte[]> blocks = new ArrayList<>();
         private volatile int executed;

@@ -17,11 +17,14 @@ import org.consort.processes.Await;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.wiring.BundleWiring;
 
-/** What updated bundles may leave behind: class loaders, threads, open files and sockets, mapped files. */
+/** Detects resources that updated bundles leak: class loaders, threads, open files and sockets, and mapped files. */
 final class LeakCheck {
 
     private static final int FILES_SLACK = 8;
-    /** Far less than what twenty transports' pools would hold. */
+    /**
+     * The tolerated growth of direct memory. It is far less than the buffer pools of twenty leaked transports would
+     * hold.
+     */
     private static final long DIRECT_SLACK_BYTES = 1L << 25;
 
     private final List<WeakReference<ClassLoader>> loaders = new ArrayList<>();
@@ -37,26 +40,26 @@ final class LeakCheck {
         mappings = mappings();
     }
 
-    /** This revision of the bundle is about to be replaced. */
+    /** Watches the class loader of the bundle's current revision, which is about to be replaced. */
     void watch(Bundle bundle) {
         loaders.add(new WeakReference<>(bundle.adapt(BundleWiring.class).getClassLoader()));
     }
 
-    /** Class loaders of replaced revisions that something still refers to. */
+    /** Returns how many class loaders of replaced revisions are still reachable. */
     private long loadersAlive() {
         Latest.link();
         System.gc();
         return loaders.stream().filter(loader -> loader.get() != null).count();
     }
 
-    /** Without the threads that wait in a node's pool, which come and go with the load. */
+    /** Counts the threads, except for idle threads in a node's pools, whose number varies with the load. */
     private static long threads() {
         return Thread.getAllStackTraces().entrySet().stream()
                 .filter(thread -> !isUnused(thread.getKey(), thread.getValue()))
                 .count();
     }
 
-    /** A timed wait ends the thread if no task arrives. */
+    /** Returns true for an idle pool thread. Such a thread is in a timed wait, and ends if no task arrives. */
     private static boolean isUnused(Thread thread, StackTraceElement[] stack) {
         return thread.getName().matches("consort-.*-(callbacks|transfer|records|storage)")
                 && Stream.of(stack)
@@ -70,19 +73,25 @@ final class LeakCheck {
         }
     }
 
-    /** Of Aeron's files, also of those that are deleted. */
+    /** Counts the memory mappings of Aeron's files, including files that have been deleted. */
     private static long mappings() throws IOException {
         try (Stream<String> maps = Files.lines(Path.of("/proc/self/maps"))) {
             return maps.filter(line -> line.contains("consort-aeron-")).count();
         }
     }
 
-    /** Netty's, which containers have from their class path: one for all in this JVM. */
+    /**
+     * Returns the direct memory that Netty uses. The containers load Netty from the class path, so this value covers
+     * all containers in this JVM.
+     */
     private static long directBytes() {
         return PlatformDependent.usedDirectMemory();
     }
 
-    /** Waits until nothing is left of what was replaced, but what the present revisions have too. */
+    /**
+     * Waits until the replaced revisions have been garbage collected and resource usage has returned to its initial
+     * level.
+     */
     void awaitNone() throws Exception {
         Await.until(
                 "no leak",
@@ -106,9 +115,10 @@ final class LeakCheck {
     }
 
     /**
-     * A record whose methods are linked again and again. JDK 17 keeps the component type of the record it linked last,
-     * and with it the class loader (<a href="https://bugs.openjdk.org/browse/JDK-8078641">JDK-8078641</a>): this takes
-     * the place of a replaced bundle's. Later versions keep it by a soft reference.
+     * A record whose methods are linked again before each check. JDK 17 keeps the component type of the record it
+     * linked last, and with it that type's class loader (<a
+     * href="https://bugs.openjdk.org/browse/JDK-8078641">JDK-8078641</a>). Linking this record displaces any record of
+     * a replaced bundle. Later JDK versions hold the type through a soft reference.
      */
     private record Latest(LeakCheck component) {
 

@@ -22,8 +22,8 @@ import org.consort.internal.Daemons;
 import org.consort.processes.Await;
 
 /**
- * Load from all members at once, by the demo's bundle: each submits lines as fast as they are decided, until it gets
- * the command to stop. Each line has a different number, so duplicates and losses show.
+ * Generates load from all members at once, using the demo's bundle. Each member submits lines as fast as they are
+ * acknowledged, until it is told to stop. Each line has a unique number, so that duplicates and losses can be detected.
  */
 final class LineLoad implements AutoCloseable {
 
@@ -38,7 +38,7 @@ final class LineLoad implements AutoCloseable {
     private final AtomicInteger done = new AtomicInteger();
     private final AtomicInteger connections = new AtomicInteger();
 
-    /** The lines without an outcome, and who has them. */
+    /** The lines that have no outcome yet, each with the connection to the member that is submitting it. */
     private final ConcurrentMap<Integer, DriverConnection> open = new ConcurrentHashMap<>();
 
     private volatile boolean stopping;
@@ -49,7 +49,7 @@ final class LineLoad implements AutoCloseable {
         Daemons.start(this::accept, "feed");
     }
 
-    /** Gives a container the bundle that submits. */
+    /** Deploys and configures the bundle that submits lines in a container. */
     void into(TestHome home) throws IOException {
         Path deploy = Files.createDirectories(home.folder().resolve("deploy"));
         Files.copy(
@@ -59,7 +59,7 @@ final class LineLoad implements AutoCloseable {
         home.configure("org.consort.demo", "member = " + home.name(), "socket = " + socket);
     }
 
-    /** Begins when so many members have called. */
+    /** Starts the load once this many members have connected. */
     void begin(int count) throws Exception {
         Await.until(count + " members call", () -> members.size() == count, members::toString);
         for (int i = 0; i < OUTSTANDING; i++) {
@@ -71,15 +71,16 @@ final class LineLoad implements AutoCloseable {
         return done.get();
     }
 
-    /** Waits until so many more lines are decided. */
+    /** Waits until this many more lines have been acknowledged. */
     void awaitMore(int lines) throws Exception {
         int goal = done.get() + lines;
         Await.until(lines + " more lines", () -> done.get() >= goal, this::toString);
     }
 
     /**
-     * Call this when the survivors have a view without a killed member. Of the lines that it did not confirm, a
-     * survivor submits those that are not in the log. Confirmed lines are never repeated, so their loss still shows.
+     * Makes a survivor submit the unconfirmed lines of a killed member that are not in the log. Call this once the
+     * survivors have a view without the killed member. Confirmed lines are never resubmitted, so their loss is still
+     * detected.
      */
     void takeOverLinesOfKilled(int survivors) throws Exception {
         Await.until("the end of a connection", () -> members.size() == survivors, this::toString);
@@ -92,7 +93,8 @@ final class LineLoad implements AutoCloseable {
     }
 
     /**
-     * Gives no more lines, and asks each member what it has when all are decided: the same everywhere, each line once.
+     * Stops the load and waits until all lines have been acknowledged. Then checks that all members have the same
+     * lines, each exactly once.
      */
     void endsExactlyOnce() throws Exception {
         stopping = true;
@@ -162,7 +164,7 @@ final class LineLoad implements AutoCloseable {
             case "report" -> reports.put(member, String.join(" ", words));
             case "error" -> fail(String.join(" ", words));
             default -> {
-                // States and views, which the test asks the containers for.
+                // Ignore state and view messages. The test queries the containers for that information.
             }
         }
     }

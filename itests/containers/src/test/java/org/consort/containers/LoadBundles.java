@@ -5,11 +5,11 @@ import java.util.Map;
 import org.consort.processes.Await;
 
 /**
- * A user's bundles, one in each container, that use a model all the time and count what they did.
+ * Application bundles, one in each container, that use a model continuously and count their operations.
  *
- * @param containers of one group
- * @param name of the bundles' services
- * @param done the key under which they report what was done and confirmed
+ * @param containers the containers of one group
+ * @param name the name under which the bundles register their services
+ * @param done the report key for the number of acknowledged operations
  */
 record LoadBundles(List<EmbeddedContainer> containers, String name, String done) {
 
@@ -27,7 +27,7 @@ record LoadBundles(List<EmbeddedContainer> containers, String name, String done)
         return Long.parseLong(report(container).getOrDefault(what, "0"));
     }
 
-    /** Waits until each has done more. */
+    /** Waits until each bundle has completed more than 20 further operations. */
     void awaitMore() throws Exception {
         for (EmbeddedContainer container : containers) {
             long before = number(container, done);
@@ -38,7 +38,7 @@ record LoadBundles(List<EmbeddedContainer> containers, String name, String done)
         }
     }
 
-    /** Stops the load of all of them. */
+    /** Stops the load in all containers. */
     void stop() {
         containers.forEach(container -> ask(container, "stop"));
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import org.consort.processes.Await;
 
-/** Invalid requests, generated from a seed: each has to be refused, and the server has to continue. */
+/** Generates invalid HTTP requests from a random seed. The server must reject each request and keep running. */
 final class MalformedRequests {
 
     private static final List<String> BODIES = List.of(
@@ -68,7 +68,7 @@ final class MalformedRequests {
         this.random = new Random(seed);
     }
 
-    /** Sends so many, each answered with a refusal or not at all. */
+    /** Sends this many requests, and checks that each gets an error status or no response at all. */
     void send(int count) throws IOException {
         Socket socket = connect();
         try {
@@ -127,7 +127,8 @@ final class MalformedRequests {
     }
 
     /**
-     * The first line of the answer, with a plus behind it if the connection can be used again; empty if there was none.
+     * Sends a request and returns the status line of the response, followed by a plus sign if the connection can be
+     * reused. Returns an empty string if there was no response.
      */
     private static String exchange(Socket socket, byte[] request) throws IOException {
         OutputStream out = socket.getOutputStream();

@@ -3,7 +3,7 @@ package org.consort.containers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The shared memory of containers in separate processes, by the shell, while one of them is killed. */
+/** Uses the shared memory through shell commands, with containers in separate processes, one of which is killed. */
 @Tag("full")
 class MemoryProcessesTest extends ContainerFixture {
 

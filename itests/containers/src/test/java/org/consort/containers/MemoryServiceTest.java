@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The shared memory as a service of the container, whose bundle is updated while it is read, written and watched by one
- * session.
+ * Tests the shared memory as an OSGi service. Its bundle is updated while one session reads, writes and watches the
+ * memory.
  */
 @Tag("full")
 class MemoryServiceTest extends ContainerFixture {
@@ -37,7 +37,7 @@ class MemoryServiceTest extends ContainerFixture {
         check.awaitNone();
     }
 
-    /** What {@link Jars#memoryLoad} does in these containers. */
+    /** Returns a handle on the {@link Jars#memoryLoad} bundles in these containers. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
         return new LoadBundles(containers, "memory", "added");
     }

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Direct messages and collective operations with real threads and sockets, while an encrypted group moves between
- * transports.
+ * Tests direct messages and collective operations with real threads and sockets, while an encrypted group switches
+ * between transports.
  */
 @Tag("full")
 class MessagingTest {
@@ -107,7 +107,10 @@ class MessagingTest {
         return groups;
     }
 
-    /** Each message must have the next number. A request gets it back. */
+    /**
+     * Registers a receiver that checks that the messages are numbered consecutively, and that echoes the payload of
+     * each request.
+     */
     private static void count(Messenger messenger) {
         AtomicInteger next = new AtomicInteger();
         messenger.registerReceiver(message -> {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jars of a plain application, as named modules. */
+/** Tests that the jars of a plain (non-OSGi) application work as named Java modules. */
 class ModulePathTest {
 
     private static List<Path> jars() throws IOException {
@@ -37,7 +37,10 @@ class ModulePathTest {
         }
     }
 
-    /** Adds the etcd server with the libraries in its bundle, and the libraries for tests. */
+    /**
+     * Returns the jars of a plain application, plus the etcd server, the libraries embedded in its bundle, and the test
+     * libraries.
+     */
     private static List<Path> allJars(Path folder) throws IOException {
         List<Path> all = new ArrayList<>(jars());
         if (ConsortScript.hasAddons()) {
@@ -58,7 +61,7 @@ class ModulePathTest {
         return all;
     }
 
-    /** Otherwise only the user who built the distribution could run it. */
+    /** If the jars lost their permissions, only the user who built the distribution could run it. */
     @Test
     void adding_the_module_descriptor_keeps_the_file_permissions_of_a_jar() throws IOException {
         var plain = Files.getPosixFilePermissions(ConsortScript.distribution().resolve("lib/consort-launcher.jar"));
@@ -69,7 +72,10 @@ class ModulePathTest {
         }
     }
 
-    /** The compiler does not see the descriptors, but bnd knows which packages the classes use. */
+    /**
+     * The compiler does not check the module descriptors, so this test compares them with the imported packages that
+     * bnd computes from the classes.
+     */
     @Test
     void each_module_can_read_the_packages_that_it_uses(@TempDir Path folder) throws IOException {
         List<Path> jars = allJars(folder);

@@ -21,7 +21,10 @@ import org.consort.tcp.TcpTransportFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node without a data directory has only a temporary one, where a log would not survive a reboot. */
+/**
+ * Tests that a node without a data directory refuses durable storage. Such a node has only a temporary directory, where
+ * a log would not survive a reboot.
+ */
 class NoDataDirectoryTest {
 
     private static final String ADVICE = "set NodeSettings.data";

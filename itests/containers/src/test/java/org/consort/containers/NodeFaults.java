@@ -8,13 +8,13 @@ import java.util.Map;
 import org.consort.processes.Await;
 import org.consort.processes.HostNetwork;
 
-/** The faults of a group that has a host for each member. */
+/** Injects faults into a group whose members each run on a separate network host. */
 final class NodeFaults {
 
     enum Fault {
         KILL,
         PAUSE,
-        /** The members that are cut off still reach each other. */
+        /** Cuts the member off from the group. All members that are cut off can still reach each other. */
         PARTITION
     }
 
@@ -44,7 +44,7 @@ final class NodeFaults {
         return group.nodes.stream().filter(node -> !affects(node)).toList();
     }
 
-    /** Lets the faults last for this time, and ends them. */
+    /** Waits for the given duration, and then ends all faults. */
     void healAfter(Duration duration) throws Exception {
         Await.elapse(duration);
         heal();

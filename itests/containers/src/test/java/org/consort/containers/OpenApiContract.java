@@ -16,7 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
-/** The OpenAPI document, which answers are checked against. */
+/** Validates HTTP responses against the OpenAPI document. */
 final class OpenApiContract {
 
     private final JsonNode document;

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A model with its own command and route, from the template to two containers: see {@code docs/guide/extending.md}. */
+/**
+ * Builds a custom model, with its own command and HTTP route, from the template and runs it in two containers. See
+ * {@code docs/guide/extending.md}.
+ */
 @Tag("full")
 class OwnModelTest extends ContainerFixture {
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A new protocol, from the template to a group under load: follows {@code docs/guide/extending.md}, as an external
- * developer would.
+ * Builds a custom protocol from the template and runs it in a group under load. Follows
+ * {@code docs/guide/extending.md}, as an external developer would.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("full")
@@ -132,7 +132,7 @@ class OwnProtocolTest {
         Files.move(made, made.resolveSibling(name + ".jar"), StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Drops the bundle into {@code deploy/} and waits until the container offers it. */
+    /** Copies the bundle into {@code deploy/} and waits until the container lists the protocol. */
     private void install(TestHome home) throws Exception {
         home.deploy(build.jar());
         Await.until(

@@ -19,13 +19,13 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The answers that probes get while a container starts, and when its protocol fails. */
+/** Tests the responses to liveness and readiness probes while a container starts, and when its protocol fails. */
 @Tag("full")
 class ProbeTest extends ContainerFixture {
 
     /**
-     * Two probes in a row fail only if nobody answers for as long as the shipped {@code livenessProbe} waits between
-     * them.
+     * The interval of the shipped {@code livenessProbe}. Two consecutive probes can fail only if the node is
+     * unresponsive for at least this long.
      */
     private static final long PROBE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -75,8 +75,8 @@ class ProbeTest extends ContainerFixture {
     }
 
     /**
-     * Felix HTTP once stopped in two threads at once, or a node waited 5 s for its port: it depended on the order of
-     * two listeners.
+     * Regression test: depending on the order of two listeners, Felix HTTP used to be stopped by two threads at once,
+     * or a node waited 5 s for its port.
      */
     @Test
     void the_server_moves_to_another_port_and_stops_without_delay_or_error() throws Exception {
@@ -99,7 +99,10 @@ class ProbeTest extends ContainerFixture {
         assertFalse(home.log().contains("ERROR") || home.log().contains("did not start within"), home::log);
     }
 
-    /** Clients do not repeat a request after status 404. */
+    /**
+     * Returns the status of the readiness probe, and fails if it is 404, because clients do not retry a request after a
+     * 404.
+     */
     private int statusUnlessMissing(int port) throws InterruptedException {
         int status = status(port, "ready");
         assertNotEquals(404, status);

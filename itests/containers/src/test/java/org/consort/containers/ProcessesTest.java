@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Containers as separate processes, run by the script that people run. */
+/** Tests containers as separate processes, controlled by the same script that users run. */
 @Tag("full")
 class ProcessesTest extends ContainerFixture {
 
@@ -28,7 +28,7 @@ class ProcessesTest extends ContainerFixture {
         // An editor may leave a space after the name.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
         home.run("status").expect(1).prints("not running");
-        // The launcher itself uses another collector.
+        // The launcher itself uses a different garbage collector, which must not conflict with this option.
         ConsortScript.run(
                         Map.of("CONSORT_OPTS", "", "JAVA_TOOL_OPTIONS", "-XX:+UseG1GC"),
                         "start",
@@ -37,7 +37,7 @@ class ProcessesTest extends ContainerFixture {
                 .expect(0)
                 .prints("ACTIVE");
         assertTrue(Files.readString(home.folder().resolve("log/console.log")).contains("-XX:+UseG1GC"));
-        // A simultaneous start finds no PID file yet.
+        // Hide the PID file, as if two starts were racing and the file had not been written yet.
         Path pid = home.folder().resolve("run/consort.pid");
         Path hidden = Files.move(pid, pid.resolveSibling("hidden"));
         try {
@@ -162,7 +162,10 @@ class ProcessesTest extends ContainerFixture {
                 .expect(0);
     }
 
-    /** The disk, and all processes that the script has started, are gone when it ends. */
+    /**
+     * Runs a shell script with a 2 MB file system as its home directory. When the script ends, that file system and all
+     * processes that the script started are removed.
+     */
     private Result onSmallDisk(String script) throws Exception {
         Path disk = Files.createDirectories(folder.resolve("disk"));
         String mount = "mount -t tmpfs -o size=2m tmpfs \"$HOME\" || exit\n";

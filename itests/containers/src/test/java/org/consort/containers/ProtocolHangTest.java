@@ -29,8 +29,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A protocol blocks the event loop of every node. Neither its group nor another one on that loop loses its state. See
- * ADR 62.
+ * Tests a protocol that blocks the event loop of every node. Neither the protocol's group nor another group on the same
+ * event loop may lose its state. See ADR 62.
  */
 @Tag("full")
 class ProtocolHangTest {
@@ -49,7 +49,10 @@ class ProtocolHangTest {
         environments.forEach(JvmEnvironment::close);
     }
 
-    /** The hangs are in a vote, in an epoch, and in the clean-up after an exception. */
+    /**
+     * The three cases hang during the vote on the stack change, during an epoch, and during the clean-up after an
+     * exception.
+     */
     @ParameterizedTest
     @CsvSource({"tcp, create,", "aeron, flush,", "tcp, stop, start"})
     void groups_continue_on_a_new_thread_when_a_protocol_hangs(String transport, String hangs, String fails)
@@ -77,7 +80,7 @@ class ProtocolHangTest {
                 () -> groups.stream()
                         .allMatch(group -> !"0".equals(group.statistics().text("rejoins")) && isComplete(group)));
 
-        // The old threads wake up, and must do no harm.
+        // Unblock the old threads, which must not affect the groups any more.
         release.release(nodes.size());
         for (Group group : groups) {
             group.get(Database.class).create("after-" + group.self().name()).join();

@@ -28,9 +28,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random installations, updates and removals at five containers, while up to two of them are killed, paused or cut off.
- * After each one, the test compares what the members run with the results that the submitters received. The seed fixes
- * the random choices, but not the timing.
+ * Random installations, updates and removals at five containers, while up to two of them are killed, paused or
+ * partitioned. After each deployment, the test compares what the members run with the results that the submitters
+ * received. The seed fixes the random choices, but not the timing.
  */
 @Tag("outside")
 @NeedsAddons
@@ -41,7 +41,10 @@ class RandomDeploymentsTest {
     private static final int SIZE = 5;
     private static final int SUSPICION_MILLIS = 1000;
 
-    /** A fault comes after a random number of lines of progress. An installation prints about this many. */
+    /**
+     * The approximate number of progress lines that an installation prints. A fault is injected after a random number
+     * of lines below this limit.
+     */
     private static final int PROGRESS_LINES = 19;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -75,12 +78,12 @@ class RandomDeploymentsTest {
         }
     }
 
-    /** Why a change must fail. */
+    /** A defect that is planted in a change to make it fail. */
     private enum Flaw {
         NONE,
         UNRESOLVED,
         THROWS,
-        /** At one member. The change may succeed if that member leaves. */
+        /** The health check fails at one member. The change may still succeed if that member leaves. */
         UNHEALTHY
     }
 
@@ -108,7 +111,7 @@ class RandomDeploymentsTest {
     @Test
     void all_members_run_what_was_reported_to_the_submitters_whenever_the_group_is_idle() throws Exception {
         System.out.println("features: seed " + SEED + " (-Dconsort.seed), homes in " + folder);
-        // The archive of classes shortens each restart.
+        // Create the class data sharing archive, which shortens each restart.
         ConsortScript.run("prepare").expect(0);
         features = new ThirdPartyFeatures(folder);
         try (FeatureGroup members = new FeatureGroup(homes(), ProcessCluster.inNamespaces(SIZE))) {
@@ -171,8 +174,8 @@ class RandomDeploymentsTest {
             return new Change("remove", name, Optional.empty(), isNeeded ? Flaw.UNRESOLVED : Flaw.NONE);
         }
         TestFeature next = features.version(name, number, random::nextInt);
-        // Only the members that are present can veto a change. So whatever does not resolve must fail at three of the
-        // five.
+        // Only the members that are present can veto a change, and two may be absent. A feature that does not resolve
+        // must therefore fail at three or more of the five members.
         if (!name.equals(EVENTS) && random.nextInt(3) == 0) {
             next.where(any(List.of("role=worker", "zone=east")));
         }
@@ -181,7 +184,7 @@ class RandomDeploymentsTest {
         return new Change(installed.containsKey(name) ? "update" : "install", name, Optional.of(next), flaw);
     }
 
-    /** Gives one version in five a flaw. */
+    /** Plants a random flaw in one of five versions on average, and returns the flaw. */
     private Flaw addFlaw(TestFeature next) throws IOException {
         Flaw flaw = random.nextInt(5) > 0 ? Flaw.NONE : any(List.of(Flaw.UNRESOLVED, Flaw.THROWS, Flaw.UNHEALTHY));
         switch (flaw) {
@@ -203,7 +206,9 @@ class RandomDeploymentsTest {
 
     // ---- faults
 
-    /** At a random point of the deployment, affects one or two members, or lets the absent ones return. */
+    /**
+     * At a random point of the deployment, either injects faults into one or two members or heals the existing faults.
+     */
     private void disturb(Command command, FeatureNode submitter) throws Exception {
         int lines = random.nextInt(PROGRESS_LINES);
         Await.until(
@@ -226,7 +231,10 @@ class RandomDeploymentsTest {
         endFaultsThatDelay(submitter);
     }
 
-    /** Some faults end at about the time when they are noticed. A submitter can answer only when it is back. */
+    /**
+     * Sometimes ends the faults at about the time when the group detects them. Otherwise ends them only if they affect
+     * the submitter, which cannot answer until it is back.
+     */
     private void endFaultsThatDelay(FeatureNode submitter) throws Exception {
         if (random.nextInt(4) == 0) {
             faults.healAfter(Duration.ofMillis(random.nextInt(2 * SUSPICION_MILLIS)));
@@ -236,7 +244,7 @@ class RandomDeploymentsTest {
         }
     }
 
-    /** Of the transfer, only the first and the last line count. */
+    /** Counts the command's progress lines. Only the first and the last of the transfer percentages are counted. */
     private static long progress(Command command) {
         return command.output()
                 .toString()
@@ -245,7 +253,7 @@ class RandomDeploymentsTest {
                 .count();
     }
 
-    /** The phase that the submitter has reported last. */
+    /** Returns the deployment phase that the submitter reported last. */
     private static String moment(Command command) {
         String output = command.output().toString();
         if (command.code().isDone()) {
@@ -258,7 +266,7 @@ class RandomDeploymentsTest {
 
     // ---- checks
 
-    /** A flawed change never commits. Without a fault, a sound one always does. */
+    /** Checks that a flawed change does not commit, and that a valid change commits unless there was a fault. */
     private static void checkAnswer(Change change, Result result, boolean disturbed) {
         if (!disturbed) {
             Answer expected = change.flaw() == Flaw.NONE ? Answer.COMMITTED : Answer.ROLLED_BACK;
@@ -268,7 +276,10 @@ class RandomDeploymentsTest {
         }
     }
 
-    /** If the submitter does not know the outcome, the members must agree with the history. */
+    /**
+     * Checks that the members run the expected features. If the submitter's outcome is unknown, the deployment history
+     * decides what is expected.
+     */
     private void checkMembers(Change change, Answer answer) throws Exception {
         List<FeatureNode> members = faults.healthy();
         Map<FeatureNode, Set<String>> inventories = group.idleInventories(members);

@@ -11,7 +11,7 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Encrypted containers under load switch between all three protocols, over both transports. */
+/** Switches an encrypted group of containers under load between all three protocols, over both transports. */
 @Tag("outside")
 @Tag("ratis")
 class RatisSwitchTest extends ContainerFixture {
@@ -52,7 +52,7 @@ class RatisSwitchTest extends ContainerFixture {
             assertEquals(3 * 4 * ROUNDS, pauses.getCount());
             assertTrue(pauses.getMax() <= 1_000, pauses.toString());
         }
-        // A kill would leave the files of Aeron in shared memory.
+        // Stop the containers normally, because killing them would leave Aeron's files in shared memory.
         for (TestHome home : homes) {
             home.run("stop", "--force");
         }

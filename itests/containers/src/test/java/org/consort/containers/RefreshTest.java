@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 
-/** A group in memory keeps its data when a bundle is refreshed at all its members at once. */
+/** Tests that an in-memory group keeps its data when a bundle is refreshed at all members at once. */
 class RefreshTest extends ContainerFixture {
     private static final String STATUS = "consort:status --json";
 
@@ -177,7 +177,7 @@ class RefreshTest extends ContainerFixture {
         members.get(0).awaitOutput("consort:db create stock", "stock");
     }
 
-    /** Writes a row, refreshes the bundle, and reads all rows so far. */
+    /** Writes a row, refreshes the bundle at all members, and checks that all rows written so far still exist. */
     private void refresh(String bundle) throws Exception {
         members.get(refreshed.size() % members.size()).shell("consort:db put stock " + bundle + " kept");
         refreshed.add(bundle);

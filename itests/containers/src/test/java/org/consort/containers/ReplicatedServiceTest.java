@@ -30,7 +30,8 @@ import org.osgi.framework.ServiceException;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * Services that a user's bundle has replicated by service properties: their bundles are updated, their members killed.
+ * Tests services that an application bundle replicates through OSGi service properties, while bundles are updated and
+ * members are killed.
  */
 @Tag("full")
 class ReplicatedServiceTest extends ContainerFixture {
@@ -40,7 +41,7 @@ class ReplicatedServiceTest extends ContainerFixture {
     static final Pattern FIRST = Pattern.compile("\"name\":\"hot-standby\".*?\"replicas\":\\[\"(\\w+)");
     private static final Pattern PAIR = Pattern.compile("([a-z.-]+)=(\\{[^}]*}|[^,{}]+)");
 
-    /** Reports what it has done. */
+    /** A client of the services, which returns its statistics in response to a command. */
     interface Caller {
         Map<String, String> account(String command) throws Exception;
     }
@@ -174,7 +175,7 @@ class ReplicatedServiceTest extends ContainerFixture {
         assertEquals(proxyIds.get(0), proxyIds.get(1));
     }
 
-    /** Not replicated: each of its objects is a service of its own. */
+    /** A service that is not replicated. Each instance is exported as a separate service. */
     private record Calculator(int factor, Semaphore gate) implements IntToLongFunction, LongSupplier {
         @Override
         public long applyAsLong(int operand) {
@@ -238,7 +239,7 @@ class ReplicatedServiceTest extends ContainerFixture {
         caller.awaitService(LongSupplier.class.getName(), "(factor=7)");
     }
 
-    /** What {@link Jars#serviceLoad} does in these containers. */
+    /** Returns a handle on the {@link Jars#serviceLoad} bundles in these containers. */
     static LoadBundles loads(List<EmbeddedContainer> containers) {
         return new LoadBundles(containers, "caller", "acknowledged");
     }
@@ -256,7 +257,7 @@ class ReplicatedServiceTest extends ContainerFixture {
                     "more calls",
                     () -> {
                         long now = Long.parseLong(caller.account("report").getOrDefault("acknowledged", "0"));
-                        // A bundle that was updated starts counting again.
+                        // The count restarts at zero when the bundle is updated.
                         before[0] = before[0] < 0 || now < before[0] ? now : before[0];
                         return now > before[0] + MORE;
                     },

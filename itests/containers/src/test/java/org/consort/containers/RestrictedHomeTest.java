@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A container as an image may run it: its user can't write to {@code etc}, and there is no locale. */
+/**
+ * Tests a container under the restrictions of a container image: its user cannot write to {@code etc}, and no locale is
+ * set.
+ */
 @Tag("full")
 @NeedsAddons
 class RestrictedHomeTest {
@@ -36,7 +39,7 @@ class RestrictedHomeTest {
         port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
         home.configure("org.consort.scheduler-test", "group = test", "slots = 1", "unprotected = true");
-        // The other user may not be able to read the build's folder.
+        // Copy the distribution, because the unprivileged user may not be able to read the build folder.
         String distribution = ConsortScript.distribution().toAbsolutePath().toString();
         as("", "cp -R " + distribution + " dist && mv home0 größe && chmod 555 größe/etc")
                 .expect(0);
@@ -56,7 +59,7 @@ class RestrictedHomeTest {
         return System.getProperty("user.name").equals("root");
     }
 
-    /** Runs a command of the script as a user without rights. */
+    /** Runs a {@code bin/consort} command as an unprivileged user. */
     private Result consort(String command) throws IOException, InterruptedException {
         return as(isRoot() ? user(NOBODY) : "", "dist/bin/consort " + command + " --home größe");
     }
@@ -65,7 +68,10 @@ class RestrictedHomeTest {
         return "setpriv --reuid=" + id + " --regid=" + id + " --clear-groups";
     }
 
-    /** Runs a line of a shell without a locale. This JVM may have none either, so the letters go through a file. */
+    /**
+     * Runs a shell command without a locale. The command is passed in a file, because this JVM may have no locale
+     * either and would then corrupt non-ASCII characters.
+     */
     private Result as(String user, String line) throws IOException, InterruptedException {
         Path script = Files.writeString(folder.resolve("line.sh"), line + "\n");
         return Program.of("sh", "-c", "exec " + user + " sh \"$0\"", script)

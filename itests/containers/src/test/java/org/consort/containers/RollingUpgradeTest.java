@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Two versions of a bundle in one group: upgraded node by node under load, or refused if they don't understand each
- * other.
+ * Tests two versions of a bundle in one group. Compatible versions are upgraded node by node under load, and
+ * incompatible versions are rejected.
  */
 @Tag("full")
 class RollingUpgradeTest {

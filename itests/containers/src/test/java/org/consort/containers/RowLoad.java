@@ -23,7 +23,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.processes.Await;
 
-/** Writes new rows at all nodes over HTTP, and remembers which were acknowledged. It outlives the nodes. */
+/**
+ * Writes new rows at all nodes over HTTP, and records which rows were acknowledged. The load keeps running when nodes
+ * stop or restart.
+ */
 final class RowLoad implements AutoCloseable {
     private static final int PAGE_ROWS = 500;
 
@@ -49,7 +52,7 @@ final class RowLoad implements AutoCloseable {
                 acknowledged.put(key, home);
             }
         } catch (IOException e) {
-            // The node does not run. The row may or may not exist.
+            // The node is not running. The row may or may not have been written.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

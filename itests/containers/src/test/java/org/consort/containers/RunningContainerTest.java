@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands and bad input at one container, which all tests share. Each test leaves it healthy. */
+/**
+ * Tests commands and invalid input at a single container that all tests share. Each test must leave the container
+ * healthy.
+ */
 @Tag("full")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RunningContainerTest {
@@ -36,7 +39,7 @@ class RunningContainerTest {
     }
 
     @Test
-    @Order(1) // It expects the first stack.
+    @Order(1) // Runs first, because it expects the initial stack.
     void the_shell_shows_the_group_and_submits_to_it() throws Exception {
         home.run("shell", "group", "list").expect(0).prints(TestHome.GROUP).prints("ACTIVE");
         home.run("shell", "group members --json").expect(0).prints("\"name\":\"a\"");
@@ -87,7 +90,7 @@ class RunningContainerTest {
             try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), home.port())) {
                 socket.getOutputStream().write(noise, attempt, 1 << (attempt % 16));
             } catch (java.io.IOException e) {
-                // The port may hang up on noise before all of it is written; that is as good.
+                // The node may close the connection before all random bytes are written, which is also acceptable.
                 assertTrue(home.run("status").code() == 0);
             }
         }

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a new user types first, and what can be done with it from outside. */
+/**
+ * Tests {@code consort sandbox}, the first command that a new user runs, and the client commands against that sandbox.
+ */
 @Tag("full")
 class SandboxTest {
 

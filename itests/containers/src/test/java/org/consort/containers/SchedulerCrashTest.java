@@ -24,9 +24,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Many jobs, submitted at all members and run by all, while members are killed at random and started again. Each job
- * records in a file that it was started; a container in this JVM, which is not killed and runs no jobs, watches what is
- * recorded of them.
+ * Submits many jobs at all members and runs them on all members, while random members are killed and restarted. Each
+ * job appends a line to a file when it starts. A witness container in this JVM, which is never killed and runs no jobs,
+ * watches the scheduler's job records.
  */
 @Tag("full")
 class SchedulerCrashTest extends ContainerFixture {
@@ -36,10 +36,13 @@ class SchedulerCrashTest extends ContainerFixture {
     private static final long SEED = Long.getLong("consort.seed", System.nanoTime());
     private static final Pattern ID = Pattern.compile("\"id\":\"(job\\d+)\"");
 
-    /** Of those that may be started again; all others are started once at most. */
+    /** The attempt limit for restartable jobs. All other jobs are started at most once. */
     private static final int MANY_ATTEMPTS = 50;
 
-    /** So many begin within any timeout. */
+    /**
+     * The number of jobs to wait for at a time. It is small enough that this many jobs always start within the timeout
+     * of one wait.
+     */
     private static final int STEP = 20;
 
     private final Random random = new Random(SEED);
@@ -74,7 +77,8 @@ class SchedulerCrashTest extends ContainerFixture {
             witness.add(Jars.schedulerLoad(folder));
             witness.awaitService("org.consort.scheduler.Scheduler", "(consort.group=test)");
             witness.awaitService("org.consort.database.Database", "(consort.group=test)");
-            // The services are registered before the witness has joined, and the first jobs begin sooner than it joins.
+            // Wait for the witness to join. Its services are registered before it has joined, so it could otherwise
+            // miss the first jobs.
             witness.awaitMembers(homes.size());
             witness.askBundle("scheduler", "watch");
 
@@ -97,15 +101,16 @@ class SchedulerCrashTest extends ContainerFixture {
     }
 
     /**
-     * A client with a third of the jobs. If its member is killed, it continues at the next one with what was not
-     * acknowledged.
+     * Starts a client that submits a third of the jobs. If its member is killed, the client resubmits the
+     * unacknowledged jobs at the next member.
      */
     private CompletableFuture<Void> submitAll(int client) {
         TreeSet<String> open = new TreeSet<>();
         for (int number = client; number < JOBS; number += 3) {
             open.add("job" + number);
         }
-        // Not in the common pool: on JDK 25 it may have one thread only, which Process.onExit needs.
+        // Use a dedicated thread. On JDK 25, the common pool may have only one thread, and Process.onExit needs that
+        // thread.
         return CompletableFuture.runAsync(
                 () -> {
                     for (int at = client; !open.isEmpty() && !stopping; at++) {
@@ -122,7 +127,7 @@ class SchedulerCrashTest extends ContainerFixture {
             lines.append("job submit --json --id ").append(id);
             lines.append(" --attempts ").append(isRestartable(number) ? MANY_ATTEMPTS : 1);
             lines.append(" 'echo $CONSORT_JOB >> ").append(runs());
-            // Some are long enough to be met by a kill.
+            // Some jobs run long enough to be interrupted by a kill.
             lines.append("; exec sleep ").append(number % 5 == 0 ? "1" : "0").append("'\n");
         }
         try {
@@ -139,7 +144,10 @@ class SchedulerCrashTest extends ContainerFixture {
         }
     }
 
-    /** Each time after some more jobs have started, one of the members that run jobs at that moment. */
+    /**
+     * Repeatedly waits until more jobs have started, and then kills and restarts one of the members that are running
+     * jobs at that moment.
+     */
     private void killSome(EmbeddedContainer witness) throws Exception {
         for (int kill = 1; kill <= KILLS; kill++) {
             int started = JOBS * kill / (KILLS + 1) - random.nextInt(JOBS / (KILLS + 1));

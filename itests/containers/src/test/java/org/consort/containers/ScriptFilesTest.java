@@ -15,7 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which files the scripts trust, copy and replace. The distribution has no bundles, so no container starts. */
+/**
+ * Tests which files the scripts trust, copy and replace. The test's copy of the distribution has no bundles, so no
+ * container starts.
+ */
 @Tag("full")
 class ScriptFilesTest {
 

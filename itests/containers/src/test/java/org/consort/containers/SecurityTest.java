@@ -12,7 +12,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A group changes its security level and its secret while it works, and a node without a secret stays outside. */
+/**
+ * Tests that a group under load can change its security level and its secret, and that a node without the secret cannot
+ * join.
+ */
 @Tag("full")
 class SecurityTest {
 

@@ -31,7 +31,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Read-only calls, calls before the join, and planned stops, in a durable group of real nodes. */
+/**
+ * Tests read-only calls, calls made before the node has joined, and planned stops, in a durable group of real nodes.
+ */
 class ServiceCallsTest {
 
     @RegisterExtension
@@ -46,11 +48,11 @@ class ServiceCallsTest {
         @ReadOnly
         int get();
 
-        /** Differs between the replicas. */
+        /** Returns a value that differs between the replicas. */
         @ReadOnly
         int identity();
 
-        /** Only the object marks this method as read-only. */
+        /** Marked as read-only in the implementation, but not in this interface. */
         byte[] echo(byte[] bytes);
     }
 
@@ -136,7 +138,7 @@ class ServiceCallsTest {
                     ((ServiceInvoker) services(node)).invoke(json).join());
         }
 
-        // The second replica's last vote may still have been on its way.
+        // Allow one more log entry, because the second replica's last vote may still have been in flight.
         assertTrue(consort.group("a").readPoint().join().index() <= index + 1);
     }
 
@@ -193,7 +195,7 @@ class ServiceCallsTest {
     @Test
     void no_acknowledged_call_is_executed_again_after_the_nodes_were_stopped_under_load() throws Exception {
         Await.until("three voters", () -> consort.group("a").status().voters().size() == 3);
-        // The node that takes the majority from the group has no replica.
+        // Place the replica on c, so that b, whose stop costs the group its majority, has no replica.
         replicate("c", "active");
         Counter counter = counter("c");
         AtomicInteger acknowledged = new AtomicInteger(counter.add(1));

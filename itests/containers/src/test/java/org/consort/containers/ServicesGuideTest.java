@@ -19,9 +19,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The durable service of {@code docs/guide/services.md} goes through its second release, with the source, the change
- * and the sessions that the guide prints. The JDK's source launcher takes the place of Maven, and the ports are free
- * ones.
+ * Upgrades the durable service of {@code docs/guide/services.md} to its second release, using the source, the diff and
+ * the sessions that the guide shows. The test uses the JDK's source launcher instead of Maven, and free ports instead
+ * of the guide's ports.
  */
 class ServicesGuideTest {
 
@@ -82,7 +82,7 @@ class ServicesGuideTest {
         return source;
     }
 
-    /** The lines of the code block that follows a comment in the guide. */
+    /** Returns the lines of the code block that follows an HTML comment in the guide. */
     private static List<String> block(String comment) throws IOException {
         return Files.readAllLines(Path.of("../../docs/guide/services.md")).stream()
                 .dropWhile(line -> !line.equals("<!-- " + comment + " -->"))

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The assembled bundles in this JVM: what counts is which services are there, since a bundle may be active and do
- * nothing.
+ * Runs the distribution's bundles in this JVM and checks which OSGi services they register. Bundle states are not
+ * enough, because a bundle can be active and still do nothing.
  */
 @Tag("full")
 class ServicesTest extends ContainerFixture {
@@ -35,7 +35,7 @@ class ServicesTest extends ContainerFixture {
     @Test
     void new_node_configuration_restarts_the_node_only_until_it_has_formed_a_group() throws Exception {
         List<TestHome> homes = TestHome.make(folder, "b", "a");
-        // It is not the first seed, so it has no state until the other node starts.
+        // This node is not the first seed, so it has no group state until the other node starts.
         TestHome home = homes.get(1);
         home.configure(NODE, "nmae = a");
         EmbeddedContainer first = embed(home);

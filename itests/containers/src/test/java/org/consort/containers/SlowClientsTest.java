@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * HTTP clients that are slow, wait for long, or disappear do not keep others out. There are far more of them than the
- * server has threads.
+ * Tests that HTTP clients that are slow, wait for a long time, or disappear do not block other clients. There are far
+ * more such clients than server threads.
  */
 @Tag("full")
 class SlowClientsTest {
@@ -81,7 +81,7 @@ class SlowClientsTest {
         return new ObjectMapper().readTree(response.body());
     }
 
-    /** Sends a request, or the beginning of one, and reads no answer. */
+    /** Sends a complete or partial request without reading the response. */
     private Socket send(String method, String path, int length, String body) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         open.add(socket);
@@ -115,7 +115,7 @@ class SlowClientsTest {
 
     /** Reads a response up to this text. */
     private static String readUntil(Socket socket, String end) throws IOException {
-        // Less than the time after which the server closes any idle connection.
+        // This timeout is shorter than the server's idle timeout for connections.
         socket.setSoTimeout(20_000);
         StringBuilder text = new StringBuilder();
         while (text.indexOf(end) < 0) {
@@ -260,14 +260,14 @@ class SlowClientsTest {
         unlock(next);
     }
 
-    /** {@link #stop} checks the log. */
+    /** The log is checked afterwards, in {@link #stop}. */
     @Test
     void readers_of_streams_disconnect_without_an_error_in_the_log() throws Exception {
         for (int i = 0; i < 8; i++) {
             Socket reader = send("GET", i < 4 ? "/events" : "/pulse", 0, "");
             reader.setSoTimeout(60_000);
             assertEquals("HTTP/1.1 200", new String(reader.getInputStream().readNBytes(12), StandardCharsets.UTF_8));
-            // Every other one resets its connection.
+            // Every second reader closes its connection with a TCP reset.
             reader.setSoLinger(i % 2 == 0, 0);
         }
         disconnect();

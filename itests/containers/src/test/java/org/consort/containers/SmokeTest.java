@@ -11,7 +11,10 @@ import java.util.Map;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Test;
 
-/** The distribution as users run it: three processes with an encrypted group, and the script's own JVM options. */
+/**
+ * Tests the distribution the way users run it: three processes in an encrypted group, with the script's default JVM
+ * options.
+ */
 class SmokeTest extends ContainerFixture {
 
     @Test
@@ -53,7 +56,7 @@ class SmokeTest extends ContainerFixture {
             first.run("shell", "db get t late").expect(0).prints("kept");
             assertServesPages(last, httpPort);
         }
-        // A kill would leave the files of Aeron in shared memory.
+        // Stop the containers normally, because killing them would leave Aeron's files in shared memory.
         first.run("stop", "--force");
         last.run("stop", "--force");
     }

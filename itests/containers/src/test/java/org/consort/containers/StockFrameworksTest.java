@@ -27,7 +27,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Follows the README and {@code docs/operations/other-containers.md}. {@code .ci/outside containers} adds Karaf. */
+/**
+ * Runs Consort in stock OSGi frameworks, following the README and {@code docs/operations/other-containers.md}.
+ * {@code .ci/outside containers} also tests Karaf.
+ */
 class StockFrameworksTest {
 
     private static final Path OSGI = Path.of(System.getProperty("consort.osgi", ""));
@@ -53,7 +56,7 @@ class StockFrameworksTest {
                 Stream.concat(Files.list(OSGI.resolve("bundles")), Files.list(OSGI.resolve("examples")))) {
             List<String> built =
                     jars.map(jar -> jar.getFileName().toString()).sorted().toList();
-            // The descriptor always lists the add-ons.
+            // features.xml lists the add-ons even if they were not built.
             assertEquals(
                     built,
                     ConsortScript.hasAddons()
@@ -154,7 +157,7 @@ class StockFrameworksTest {
         assertFalse(Files.exists(folder.resolve("null")));
     }
 
-    /** {@code .ci/outside core} runs this without the add-ons. */
+    /** {@code .ci/outside core} also runs this test without the add-ons. */
     @Test
     @Tag("full")
     void three_nodes_in_felix_switch_their_stack() throws Exception {
@@ -186,7 +189,7 @@ class StockFrameworksTest {
     }
 
     private record Console(NodeProcess process, Path output) {
-        /** Returns what is printed until the command has ended. */
+        /** Runs a shell command and returns everything that is printed until the command ends. */
         String type(String line) {
             int offset = log().length();
             process.send(line + "\necho \"end\" \"at" + offset + "\"");
@@ -237,7 +240,7 @@ class StockFrameworksTest {
 
     private static String step(String page, String name) throws IOException {
         String script = find(page, "(?s)<!-- " + name + " -->\n```\\w*\n(.*?)```");
-        // The guide's list of models includes the one from the add-ons.
+        // The guide lists the model "features", which exists only in the add-ons.
         return ConsortScript.hasAddons() ? script : script.replace(" features,", "");
     }
 

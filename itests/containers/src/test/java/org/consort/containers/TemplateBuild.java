@@ -13,16 +13,19 @@ import org.consort.processes.Program;
 import org.consort.processes.Program.Result;
 
 /**
- * A user outside of this repository: copies the template, renames it, and builds it with Maven. All that this user gets
- * of Consort are the artifacts that others would, from a Maven repository under {@code target}; everything else comes
- * from the repository that this build has filled; only what this build needs in another version is downloaded.
+ * Simulates a developer outside this repository, who copies a template, renames it, and builds it with Maven. The build
+ * sees only Consort's published artifacts, in a Maven repository under {@code target}. All other artifacts come from
+ * the main build's local repository, and are downloaded only if a different version is needed.
  */
 final class TemplateBuild {
 
-    /** These builds are too short for the optimizing compiler. */
+    /** Turns off the optimizing JIT compiler, which does not pay off in these short builds. */
     private static final String JVM_OPTION = "-XX:TieredStopAtLevel=1";
 
-    /** The names in the template, and the new ones: everything that its README says to change. */
+    /**
+     * Maps the names in the template to their replacements. These are all the names that the template's README asks the
+     * user to change.
+     */
     private static final Map<String, String> NAMES = Map.of(
             "com.example.sequencer",
             "org.acme.order",
@@ -57,7 +60,7 @@ final class TemplateBuild {
         copyTemplate(root().resolve("docs/templates").resolve(template));
     }
 
-    /** The bundle that was built. */
+    /** Returns the bundle that was built. */
     Path jar() throws IOException {
         try (Stream<Path> files = Files.list(project.resolve("target"))) {
             return files.filter(file -> file.toString().endsWith("-1.0.0.jar"))
@@ -66,7 +69,7 @@ final class TemplateBuild {
         }
     }
 
-    /** The user's Maven, for a shell. */
+    /** Returns a shell command that runs the simulated developer's Maven. */
     String command() {
         return "env -u MAVEN_PROJECTBASEDIR MAVEN_OPTS=" + JVM_OPTION + " " + String.join(" ", maven());
     }
@@ -77,9 +80,9 @@ final class TemplateBuild {
         return List.of(program, "-B", "--settings", settings.toString(), "-Dmaven.repo.local=" + repository);
     }
 
-    /** Runs the user's Maven. */
+    /** Runs the simulated developer's Maven in the project folder. */
     Result maven(String... words) throws IOException, InterruptedException {
-        // The user has no options of this build's Maven, such as the project folder that it exports.
+        // Do not inherit the environment variables of the main build's Maven, such as its project folder.
         return Program.of(maven(), words)
                 .in(project)
                 .unset("MAVEN_.*")
@@ -92,7 +95,9 @@ final class TemplateBuild {
         return Path.of("..", "..").toAbsolutePath().normalize();
     }
 
-    /** What is not Consort's comes from the repository that this build has filled, if it is there. */
+    /**
+     * Returns Maven settings that take third-party artifacts from the main build's local repository, if they are there.
+     */
     private static String settings() {
         String filled = Path.of(System.getProperty("consort.maven.repository", ""))
                 .toUri()

@@ -36,7 +36,7 @@ final class TestFeature {
     private String[] classes = {"Plugin"};
     private String where = "";
 
-    /** Its files are written to the folder. */
+    /** Creates a feature version whose files will be written to the folder. */
     TestFeature(Path folder, String name, int number) {
         this.folder = folder;
         this.name = name;
@@ -97,7 +97,7 @@ final class TestFeature {
         return "org.example:" + name + ":" + version;
     }
 
-    /** How the plug-in calls itself at a member, in the files that it reads and writes. */
+    /** Returns the name that identifies this plug-in at a member, in the files that the plug-in reads and writes. */
     String plugin(TestHome home) {
         return home.folder().getFileName() + "-" + name + "-" + version;
     }
@@ -112,7 +112,10 @@ final class TestFeature {
                 folder.resolve(name + "-" + version + ".json"), new ObjectMapper().writeValueAsString(document));
     }
 
-    /** What the feature adds to the {@linkplain FeatureNode#inventory inventory} of a member that runs it. */
+    /**
+     * Returns the lines that the feature adds to the {@linkplain FeatureNode#inventory inventory} of a member that runs
+     * it.
+     */
     Set<String> inventory() throws IOException {
         Set<String> lines = new TreeSet<>();
         for (Path jar : bundles.values()) {
@@ -122,7 +125,10 @@ final class TestFeature {
         return lines;
     }
 
-    /** What the feature adds to the inventory of every member, because each one stores all jars. */
+    /**
+     * Returns the lines for the feature's jar files. They appear in the inventory of every member, because each member
+     * stores all jars.
+     */
     Set<String> files() throws IOException, NoSuchAlgorithmException {
         Set<String> lines = new TreeSet<>();
         for (Path jar : bundles.values()) {
@@ -132,7 +138,7 @@ final class TestFeature {
         return lines;
     }
 
-    /** How an inventory shows this jar when it is active. */
+    /** Returns the inventory line for this jar when its bundle is active. */
     private static String inventoryLine(Path jar) throws IOException {
         try (JarFile file = new JarFile(jar.toFile())) {
             Attributes main = file.getManifest().getMainAttributes();

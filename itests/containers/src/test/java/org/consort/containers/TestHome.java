@@ -20,11 +20,11 @@ import org.consort.processes.NodeProcess;
 import org.consort.processes.Program.Result;
 
 /**
- * The home of a container under test, with one member of the group {@code test}.
+ * The home of a container under test, which is a member of the group {@code test}.
  *
- * @param folder where it is
- * @param name the member's
- * @param address where it listens
+ * @param folder the home directory
+ * @param name the member's name
+ * @param address the address on which the member listens
  */
 record TestHome(Path folder, String name, String address) {
 
@@ -33,12 +33,12 @@ record TestHome(Path folder, String name, String address) {
     private static final int LOWEST_PORT = 10_000;
     private static final int HIGHEST_PORT = 32_000;
 
-    /** Homes for members of one group, each with all addresses for seeds. */
+    /** Creates homes for the members of one group. Each home lists all members as seeds. */
     static List<TestHome> make(Path under, String... names) throws IOException {
         return make(under, freeAddresses(names.length), names);
     }
 
-    /** The same, with an address for each member. */
+    /** Creates homes for the members of one group, which listen on the given addresses. */
     static List<TestHome> make(Path under, List<String> addresses, String... names) throws IOException {
         List<TestHome> homes = new ArrayList<>();
         for (int i = 0; i < names.length; i++) {
@@ -59,7 +59,7 @@ record TestHome(Path folder, String name, String address) {
         return List.copyOf(homes);
     }
 
-    /** Homes as {@code consort create} makes them. Only the first two nodes are seeds. */
+    /** Creates homes by running {@code consort create}. Only the first two nodes are seeds. */
     static List<TestHome> create(Path under, String... names) throws Exception {
         List<TestHome> homes = new ArrayList<>();
         for (String name : names) {
@@ -86,14 +86,14 @@ record TestHome(Path folder, String name, String address) {
         return homes;
     }
 
-    /** From its next start, it listens on this transport, at the same address, and on no other. */
+    /** Replaces TCP with this transport, at the same address. Takes effect at the container's next start. */
     void useTransport(String transport) throws IOException {
         Files.delete(folder.resolve("etc/org.consort.transport.tcp-main.cfg"));
         configure("org.consort.transport." + transport + "-main", "bind = 127.0.0.1", "port = " + port());
         addToGroup("transport = " + transport);
     }
 
-    /** Adds lines to the group's file. */
+    /** Appends lines to the group's configuration file. */
     void addToGroup(String... lines) throws IOException {
         List<String> all =
                 new ArrayList<>(Files.readAllLines(folder.resolve("etc/org.consort.group-" + GROUP + ".cfg")));
@@ -131,7 +131,7 @@ record TestHome(Path folder, String name, String address) {
                 .output();
     }
 
-    /** The shell command that {@code status} recommends for a blocked group. */
+    /** Returns the shell command that {@code status} recommends for a blocked group. */
     String advice() throws IOException, InterruptedException {
         String status = run("status").prints("consort shell \"").output();
         return status.replaceFirst("(?s).*?consort shell \"([^\"]*)\".*", "$1");
@@ -188,14 +188,17 @@ record TestHome(Path folder, String name, String address) {
         return List.copyOf(addresses);
     }
 
-    /** A port below those that connections get: it may take a minute until a container listens there. */
+    /**
+     * Returns a free port below the ephemeral port range. An outgoing connection could take an ephemeral port before
+     * the container listens on it, which may be a minute later.
+     */
     static int freePort() throws IOException {
         while (true) {
             int port = ThreadLocalRandom.current().nextInt(LOWEST_PORT, HIGHEST_PORT);
             try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return free.getLocalPort();
             } catch (BindException e) {
-                // Taken: another is tried.
+                // The port is in use. Try another one.
             }
         }
     }

@@ -14,7 +14,7 @@ final class ThirdPartyFeatures {
     static final String EVENTS = "events";
     static final String COMPILER = "compiler";
 
-    /** Resolves only together with {@link #EVENTS}. */
+    /** A feature that resolves only if {@link #EVENTS} is installed. */
     static final String PROPERTIES = "properties";
 
     static final List<String> NAMES = List.of(EVENTS, PROPERTIES, COMPILER, "settings", "threads", "jdbc");
@@ -22,10 +22,10 @@ final class ThirdPartyFeatures {
     private static final String FELIX = "org.apache.felix:org.apache.felix.";
     private static final String SLING = "org.apache.sling:org.apache.sling.";
 
-    /** Two features share it. */
+    /** A bundle that two features share. */
     private static final String COORDINATOR = FELIX + "coordinator:1.0.2";
 
-    /** The bundles of each feature. A bar separates the versions of a bundle. */
+    /** The bundles of each feature. A {@code |} separates the alternative versions of a bundle. */
     private static final Map<String, List<String>> BUNDLES = Map.of(
             EVENTS,
             List.of(FELIX + "eventadmin:1.6.2|1.6.4"),
@@ -57,9 +57,9 @@ final class ThirdPartyFeatures {
     }
 
     /**
-     * Makes a version of a feature.
+     * Creates a version of a feature.
      *
-     * @param choice for the number of a bundle's versions, the index of the one to use
+     * @param choice is given the number of available versions of a bundle, and returns the index of the version to use
      */
     TestFeature version(String name, int number, IntUnaryOperator choice) {
         TestFeature feature = new TestFeature(folder, name, number);

@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every model works with every protocol over every transport, and groups move between transports while they work. */
+/**
+ * Tests that every model works with every protocol over every transport, and that groups can switch transports under
+ * load.
+ */
 @Tag("full")
 class TransportsTest {
 
@@ -19,7 +22,7 @@ class TransportsTest {
     @TempDir
     private Path folder;
 
-    /** Aeron beside TCP, at any free port. */
+    /** Configures Aeron in addition to TCP, on any free port. */
     private static void addAeron(TestHome home) throws Exception {
         home.configure(AERON, "bind = 127.0.0.1", "port = 0");
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An unpacked distribution is upgraded in place, with its own home in it. */
+/** Tests the in-place upgrade of an unpacked distribution that is also the node's home. */
 @Tag("full")
 class UpgradeTest {
 
@@ -70,7 +70,7 @@ class UpgradeTest {
                 .run();
     }
 
-    /** This distribution with the next version number. */
+    /** Returns a copy of the distribution with a higher version number. */
     private Path next() throws IOException, InterruptedException {
         Path next = copy("next");
         for (Path jar : bundles(next)) {
@@ -103,7 +103,7 @@ class UpgradeTest {
         Path next = next();
         shell("tar", "-czf", "next.tar.gz", "next").expect(0);
 
-        // What was wrong before is no reason to go back.
+        // A problem that existed before the upgrade must not cause a rollback.
         Path stray = Files.writeString(installed.resolve("etc/org.consort.grup-main.cfg"), "name = main\n");
 
         Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
@@ -120,7 +120,7 @@ class UpgradeTest {
             Files.write(jar, new byte[1]);
         }
         Files.createFile(next.resolve("NEWS"));
-        // Nor is an earlier problem a reason to keep a version that does not start.
+        // A problem that existed before the upgrade must not prevent the rollback of a version that does not start.
         Files.writeString(stray, "name = main\n");
         Await.until("the file is read", () -> consort("status").code() == 2, () -> "see the container's log");
         consort("upgrade", next.toString()).expect(1).prints("restoring the old version");
@@ -150,7 +150,10 @@ class UpgradeTest {
         shell("ps", "-ww", "-o", "args", "-p", pid()).prints("-Xms32m -Xmx321m");
     }
 
-    /** The second half moves the home out of the distribution, and puts a link in the distribution's place. */
+    /**
+     * The second half of the test moves the home out of the distribution, and replaces the distribution with a symbolic
+     * link.
+     */
     @Test
     void node_under_a_service_manager_can_be_upgraded_only_by_switching_a_symlink() throws Exception {
         Path next = next();

@@ -9,7 +9,10 @@ import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** An application's bundle that waits for the group holds up neither the node's configuration nor its stop. */
+/**
+ * Tests that an application bundle that blocks while waiting for the group delays neither the node's reconfiguration
+ * nor its shutdown.
+ */
 class WaitingBundleTest extends ContainerFixture {
 
     private static final String GROUP = "org.consort.group-test";

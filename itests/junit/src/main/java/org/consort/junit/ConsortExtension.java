@@ -58,18 +58,21 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * }</pre>
  *
  * <p>An instance field gives each test a new group. A static field, or the lifecycle {@code PER_CLASS}, gives all tests
- * of the class the same one, with the faults that earlier tests have left. The nodes run the real host, protocols and
+ * of the class the same group, with the faults that earlier tests have left. The nodes run the real host, protocols and
  * models, in real time, with all models on the class path. Only the network is replaced, so they open no ports.
  *
  * <p>Call the methods from one thread at a time, and not from a callback of the group. {@link #group} and
  * {@link #groups} may be called from many threads while no node starts or ends. Methods throw
- * {@link IllegalArgumentException} if no running node has the given name. Those that wait throw {@link AssertionError}
- * after 30 seconds, with the state of every node.
+ * {@link IllegalArgumentException} if no running node has the given name. Methods that wait throw
+ * {@link AssertionError} after 30 seconds, with the state of every node.
  */
 public final class ConsortExtension
         implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback {
 
-    /** A blocked callback thread reports no events. */
+    /**
+     * The interval at which a wait rechecks its condition without an event, because a blocked callback thread reports
+     * no events.
+     */
     private static final long RECHECK_MILLIS = 50;
 
     private final List<String> bootstrapNodes;
@@ -79,7 +82,11 @@ public final class ConsortExtension
     private final Semaphore events = new Semaphore(0);
     private @Nullable Run run;
 
-    /** @param owner the ID of the test or class for which the group runs */
+    /**
+     * The resources of one running group.
+     *
+     * @param owner the ID of the test or class for which the group runs
+     */
     private record Run(String owner, InProcessNetwork network, Path directory) {}
 
     private record TestNode(
@@ -125,7 +132,7 @@ public final class ConsortExtension
                 Stream.concat(models.stream(), Stream.of(own)).toList());
     }
 
-    /** The group as one running node sees it. */
+    /** Returns the group as seen by the running node with this name. */
     public Group group(String name) {
         return node(name).group();
     }
@@ -136,8 +143,8 @@ public final class ConsortExtension
     }
 
     /**
-     * Starts a new node, or restarts one that was killed or stopped. A restarted node has its files, but nothing that
-     * was in its memory. Returns without waiting for the node to join; see {@link #awaitView}.
+     * Starts a new node, or restarts one that was killed or stopped. A restarted node keeps its files, but loses
+     * everything that was in its memory. Returns without waiting for the node to join; see {@link #awaitView}.
      *
      * @throws IllegalArgumentException if a node of this name is running
      */
@@ -176,7 +183,7 @@ public final class ConsortExtension
                 .with("bootstrap.delay.ms", "0"));
     }
 
-    /** Stops a node gracefully. Waits until it has left the group, or has given up on that. */
+    /** Stops a node gracefully. Waits until the node has left the group, or has given up trying to leave. */
     public void stop(String name) {
         resume(name);
         node(name).node().close();
@@ -184,8 +191,8 @@ public final class ConsortExtension
     }
 
     /**
-     * Ends a node as {@code kill -9} does. The others notice that at once. The node's group ends in the state
-     * {@link Group.State#LEFT}, and its open requests fail. The application's own threads keep running.
+     * Terminates a node as {@code kill -9} does. The other members detect the crash at once. The node's group ends in
+     * the state {@link Group.State#LEFT}, and its pending requests fail. The application's own threads keep running.
      */
     public void kill(String name) {
         TestNode victim = node(name);
@@ -199,8 +206,8 @@ public final class ConsortExtension
 
     /**
      * Freezes a node until {@link #resume}, as a long garbage collection does. Its links stay open, and its requests
-     * wait. The others exclude it after {@code suspicion.timeout.ms}. Only the group's thread stops: the application's
-     * threads keep running, and so do the timers of its grants.
+     * wait. The other members exclude it after {@code suspicion.timeout.ms}. Only the group's thread stops: the
+     * application's threads keep running, and so do the timers of its grants.
      */
     public void pause(String name) {
         network().change(node(name).transport()::pause);
@@ -211,7 +218,7 @@ public final class ConsortExtension
         network().change(node(name).transport()::resume);
     }
 
-    /** Cuts these nodes off from all others until {@link #heal}. They still reach each other. */
+    /** Partitions these nodes from all other nodes until {@link #heal}. The given nodes can still reach each other. */
     public void cut(String... names) {
         Arrays.stream(names).forEach(this::node);
         Set<String> side = Set.copyOf(List.of(names));
@@ -224,7 +231,7 @@ public final class ConsortExtension
         network().change(() -> network().cut((from, to) -> from.equals(one) && to.equals(other)));
     }
 
-    /** Ends all cuts. Excluded nodes rejoin. */
+    /** Restores all links that were cut. Excluded nodes then rejoin. */
     public void heal() {
         network().change(network()::heal);
     }
@@ -298,7 +305,8 @@ public final class ConsortExtension
         run = new Run(context.getUniqueId(), new InProcessNetwork(), Files.createTempDirectory("consort-junit"));
         for (String name : bootstrapNodes) {
             start(name);
-            // A durable group is bootstrapped only when all its configured members run.
+            // Wait for each join, so that the nodes join in order. With static members, wait only after the last node
+            // has started, because a durable group bootstraps only when all its configured members are running.
             if (nodes.size() == bootstrapNodes.size()
                     || !groupSettings().settings().containsKey("static.members")) {
                 awaitView(nodes.keySet().toArray(String[]::new));
@@ -313,7 +321,7 @@ public final class ConsortExtension
             return;
         }
         try (InProcessNetwork network = ending.network()) {
-            // All at once, so that no survivor starts a view change.
+            // Disconnect all nodes at once, so that no surviving node starts a view change.
             network.change(() -> nodes.values().forEach(node -> node.transport().kill()));
             nodes.values().forEach(node -> node.node().halt());
         } finally {
@@ -323,7 +331,10 @@ public final class ConsortExtension
         }
     }
 
-    /** A halted node may still finish a task that creates or deletes a file. Such a task is its last. */
+    /**
+     * Deletes the directory, with retries, because a halted node may still be finishing one last task that creates or
+     * deletes a file.
+     */
     private static void delete(Path directory) throws IOException {
         for (int attempt = 1; Files.exists(directory); attempt++) {
             try {

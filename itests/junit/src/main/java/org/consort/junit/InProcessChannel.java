@@ -23,7 +23,7 @@ import org.consort.spi.transport.GroupThread;
  */
 final class InProcessChannel implements Channel, GroupThread {
 
-    /** After this many tasks, other members get their turn on the loop. */
+    /** The maximum number of tasks that run in a row, before other members get their turn on the event loop. */
     private static final int BURST_TASKS = 64;
 
     private final InProcessNetwork network;
@@ -64,7 +64,7 @@ final class InProcessChannel implements Channel, GroupThread {
         return node.isPaused();
     }
 
-    /** Calls the handler later, unless the channel is closed by then. */
+    /** Queues an event for the handler. The event is dropped if the channel is closed before it is processed. */
     void post(Consumer<ChannelHandler> event) {
         execute(() -> {
             if (isOpen()) {
@@ -95,12 +95,12 @@ final class InProcessChannel implements Channel, GroupThread {
         }
     }
 
-    /** The channel of this group at an address. */
+    /** Returns the open channel of this group at the given address, if there is one. */
     Optional<InProcessChannel> channelAt(String address) {
         return network.at(address).flatMap(other -> other.channel(request.group()));
     }
 
-    /** Why this member can't reach the group at an address. Empty if it can. */
+    /** Returns the reason why this member cannot reach the group at an address, or empty if it can. */
     Optional<ConnectFailure> failureAt(String address) {
         if (address.equals(node.address())) {
             return Optional.of(ConnectFailure.SELF);
@@ -198,7 +198,7 @@ final class InProcessChannel implements Channel, GroupThread {
 
     @Override
     public CompletableFuture<Void> releaseSlabs() {
-        // Each frame has a slab of its own.
+        // There is nothing to release, because each frame is copied into its own slab.
         return CompletableFuture.runAsync(() -> {}, this::execute);
     }
 

@@ -14,21 +14,24 @@ import org.consort.spi.transport.ChannelRequest;
 /** Sends a node's crash reports when a test kills it, as the separate process of a real node does. */
 final class InProcessCrashReporter implements CrashReporter {
 
-    /** As long as the real process tries. */
+    /** The same timeout for which a real crash reporter process keeps trying to send a report. */
     private static final long SENDING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final InProcessNetwork network;
     private final InProcessTransport node;
 
-    /** Used by the loop only. */
+    /** The registered reports, by key. Accessed only on the network's event loop. */
     private final Map<String, Report> reports = new HashMap<>();
 
     private record Report(List<String> addresses, byte[] message) {}
 
-    /** A report on its way to one node. */
+    /** A crash report that is waiting to be delivered to one node. */
     record Delivery(String from, String to, byte[] message, long sinceNanos) {
 
-        /** Returns false if it has to be tried again. */
+        /**
+         * Tries to deliver the report. Returns true if it was delivered or has expired, and false if it must be
+         * retried.
+         */
         boolean tryDeliver(InProcessNetwork network) {
             if (System.nanoTime() - sinceNanos > SENDING_NANOS) {
                 return true;
@@ -75,7 +78,7 @@ final class InProcessCrashReporter implements CrashReporter {
         });
     }
 
-    /** The node was killed. Called on the loop. */
+    /** Sends all registered reports because the node was killed. Must be called on the network's event loop. */
     void sendAll() {
         reports.values().forEach(this::send);
     }
@@ -86,7 +89,10 @@ final class InProcessCrashReporter implements CrashReporter {
         }
     }
 
-    /** The loop runs tasks in order, so a report is set before the group's thread learns that it is. */
+    /**
+     * Applies the change on the event loop, unless the node is dead. The loop runs tasks in order, so a report is
+     * registered before the group's thread acts on its registration.
+     */
     private void ifAlive(Runnable change) {
         network.execute(() -> {
             if (node.isListening()) {

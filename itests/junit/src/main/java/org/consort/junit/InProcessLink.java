@@ -12,7 +12,10 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 
-/** A one-way link from one member to another. It is up whenever the network allows that. Used by the loop only. */
+/**
+ * A one-way link from one member to another. The link is up whenever the network allows the members to connect. Used
+ * only on the network's event loop.
+ */
 final class InProcessLink {
 
     private static final int QUEUE_LIMIT_BYTES = 8 << 20;
@@ -24,7 +27,9 @@ final class InProcessLink {
     /** The other end, while the link is up. */
     private @Nullable InProcessChannel to;
 
-    /** Whether the sender knows that the link is up. It learns that from an event in its queue. */
+    /**
+     * True once the sender has been notified that the link is up. The notification is an event in the sender's queue.
+     */
     private boolean isAnnounced;
 
     private long queuedBytes;
@@ -33,7 +38,10 @@ final class InProcessLink {
     private boolean isRefusalReported;
     private boolean isReplacementReported;
 
-    /** Whether a closed port would be evidence of a crash: the link was up, and the peer has not said goodbye since. */
+    /**
+     * True if a closed port would be evidence of a crash, because the link was up and the peer has not announced an
+     * orderly close since.
+     */
     private boolean expectsPeer;
 
     InProcessLink(InProcessChannel from, MemberId peer, String address) {

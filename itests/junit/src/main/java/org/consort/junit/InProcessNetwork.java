@@ -19,10 +19,11 @@ import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connects the nodes of one test. One event loop is the group thread of all of them, and owns all state here. A node's
- * address is its name.
+ * Connects the nodes of one test. A single event loop serves as the group thread of all nodes, and owns all state of
+ * this class. A node's address is its name.
  *
- * <p>Nothing is dialled again on a timer. After each change of the network, {@link #update} checks all links.
+ * <p>Connections are not retried on a timer. Instead, {@link #update} checks all links after each change of the
+ * network.
  */
 final class InProcessNetwork implements AutoCloseable {
 
@@ -51,7 +52,7 @@ final class InProcessNetwork implements AutoCloseable {
         return Thread.currentThread().equals(thread);
     }
 
-    /** Runs a task on the loop. Any thread. */
+    /** Runs a task on the event loop. May be called from any thread. */
     void execute(Runnable task) {
         loop.execute(() -> runGuarded(task));
     }
@@ -60,7 +61,10 @@ final class InProcessNetwork implements AutoCloseable {
         return loop.schedule(() -> runGuarded(task), delayNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** An executor would hide the exception. */
+    /**
+     * Runs a task, and passes any exception to the thread's uncaught exception handler, because an executor would hide
+     * the exception.
+     */
     static void runGuarded(Runnable task) {
         try {
             task.run();
@@ -70,8 +74,8 @@ final class InProcessNetwork implements AutoCloseable {
     }
 
     /**
-     * Changes the network, and waits until the change is in effect, even in an interrupted thread. Any thread but the
-     * loop.
+     * Changes the network, and waits until the change is in effect, even if the calling thread is interrupted. May be
+     * called from any thread except the event loop.
      */
     void change(Runnable change) {
         CompletableFuture<Void> changed = CompletableFuture.runAsync(
@@ -101,7 +105,7 @@ final class InProcessNetwork implements AutoCloseable {
         nodes.put(node.address(), node);
     }
 
-    /** The node that listens at this address. */
+    /** Returns the node that listens at this address, if there is one. */
     Optional<InProcessTransport> at(String address) {
         return Optional.ofNullable(nodes.get(address)).filter(InProcessTransport::isListening);
     }

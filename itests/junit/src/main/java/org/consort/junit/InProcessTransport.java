@@ -11,7 +11,10 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 
-/** One run of a node on an {@link InProcessNetwork}, from its start to its end. It is its own factory. */
+/**
+ * The transport of one node on an {@link InProcessNetwork}, from the node's start until it is stopped or killed. The
+ * transport is also its own factory.
+ */
 final class InProcessTransport implements Transport, TransportFactory {
 
     static final String TYPE = "in-process";
@@ -21,7 +24,7 @@ final class InProcessTransport implements Transport, TransportFactory {
     private final Map<String, InProcessChannel> channels = new ConcurrentHashMap<>();
     private volatile boolean isListening = true;
 
-    /** Used by the loop only. */
+    /** True while the node is paused. Accessed only on the network's event loop. */
     private boolean isPaused;
 
     InProcessTransport(InProcessNetwork network, String name) {
@@ -44,7 +47,10 @@ final class InProcessTransport implements Transport, TransportFactory {
         return name;
     }
 
-    /** This transport has no settings, and ignores those of the transport that it stands in for. */
+    /**
+     * Accepts any settings. This transport has none of its own, and ignores the settings of the transport that it
+     * replaces.
+     */
     @Override
     public void validate(Settings settings) {}
 
@@ -80,7 +86,7 @@ final class InProcessTransport implements Transport, TransportFactory {
         channels.values().remove(channel);
     }
 
-    /** False once the node is killed or closed. It then sends and receives nothing. */
+    /** Returns true until the node is killed or closed. After that, the node sends and receives nothing. */
     boolean isListening() {
         return isListening;
     }
@@ -99,7 +105,8 @@ final class InProcessTransport implements Transport, TransportFactory {
     }
 
     /**
-     * Closes all links without a goodbye. Tasks still run, so that the node can fail its futures and end its threads.
+     * Closes all links abruptly, without notifying the peers. Tasks still run, so that the node can fail its futures
+     * and end its threads.
      */
     void kill() {
         isListening = false;

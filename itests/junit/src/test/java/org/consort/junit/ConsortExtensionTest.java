@@ -183,11 +183,14 @@ class ConsortExtensionTest {
                         .with("quorum.storage", "durable")
                         .with("storage.log.bytes", "4096"));
 
-        /** The snapshot locked the directory again when it was complete, and nothing released that lock. */
+        /**
+         * Regression test: a snapshot that completed after its node was killed used to lock the data directory again,
+         * and that lock was never released.
+         */
         @Test
         void a_node_restarts_although_its_previous_incarnation_was_still_writing_a_snapshot()
                 throws InterruptedException {
-            // The first entry is acknowledged when the first snapshot is on disk.
+            // The first entry is acknowledged only after the initial snapshot is on disk.
             consort.group("a").submit(ByteBuffer.allocate(1)).join();
             model.blocks = true;
             long before =
@@ -205,7 +208,7 @@ class ConsortExtensionTest {
         }
     }
 
-    /** A model without state, whose snapshots can be made to wait. */
+    /** A stateless model whose snapshot writer can be blocked by the test. */
     private static final class BlockingModel implements ModelFactory, Model, StateMachine {
 
         final CompletableFuture<Thread> writer = new CompletableFuture<>();

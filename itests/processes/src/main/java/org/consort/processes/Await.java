@@ -7,8 +7,9 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Our settings for Awaitility. A condition is checked at once, and on the caller's thread. Exceptions of other threads
- * do not end the wait. A timeout throws {@link IllegalStateException}.
+ * Waits for conditions with Awaitility, using the project's settings. A condition is first checked immediately, and
+ * always on the caller's thread. Exceptions in other threads do not end the wait. A timeout throws
+ * {@link IllegalStateException}.
  */
 public final class Await {
 
@@ -17,7 +18,10 @@ public final class Await {
 
     private Await() {}
 
-    /** Waits for a condition that may be expensive to check. A timeout reports the diagnostics. */
+    /**
+     * Waits for a condition that may be expensive to check. On a timeout, the exception's message includes the
+     * diagnostics.
+     */
     public static void until(String what, Callable<Boolean> condition, Callable<?> diagnostics) throws Exception {
         if (!poll(LONG, Duration.ofMillis(20), condition)) {
             throw timeout(LONG, what + System.lineSeparator() + diagnostics.call());
@@ -29,12 +33,12 @@ public final class Await {
         until(LONG, what, condition);
     }
 
-    /** The same with another timeout. */
+    /** Waits for a condition that is cheap to check, with the given timeout. */
     public static void until(Duration limit, String what, Callable<Boolean> condition) {
         until(limit, Duration.ofMillis(5), what, condition);
     }
 
-    /** The same with another interval between two checks. */
+    /** Waits for a condition, with the given timeout and the given interval between checks. */
     public static void until(Duration limit, Duration interval, String what, Callable<Boolean> condition) {
         if (!poll(limit, interval, condition)) {
             throw timeout(limit, what);
@@ -60,12 +64,12 @@ public final class Await {
         return new IllegalStateException("timed out after " + limit.toSeconds() + " s waiting for: " + what);
     }
 
-    /** Lets a fault last for this time. Do not use it to wait for a result. */
+    /** Sleeps for the given time, for example while a fault is in effect. Do not use it to wait for a result. */
     public static void elapse(Duration time) {
         sleepUntil(System.nanoTime() + time.toNanos());
     }
 
-    /** Returns at this {@link System#nanoTime}, which all processes of one machine share. */
+    /** Sleeps until {@link System#nanoTime} reaches the given value. All processes on one machine share that clock. */
     public static void sleepUntil(long nanos) {
         for (long now = System.nanoTime(); now < nanos; now = System.nanoTime()) {
             LockSupport.parkNanos(nanos - now);

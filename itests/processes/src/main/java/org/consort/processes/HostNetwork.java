@@ -10,18 +10,21 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Hosts with the numbers 1 and up, whose network can fail. Each host is a Linux network namespace, and one more
- * namespace has the switches that connect them. Nothing leaves these namespaces. This needs root, {@code ip},
- * {@code nsenter}, {@code nft} and {@code tc}.
+ * A virtual network of hosts, numbered from 1, into which tests can inject faults. Each host is a Linux network
+ * namespace, and an additional namespace contains the switches that connect the hosts. No traffic leaves these
+ * namespaces. Requires root, {@code ip}, {@code nsenter}, {@code nft} and {@code tc}.
  */
 public final class HostNetwork {
 
     public static final int PORT = 7800;
 
-    /** Debian has the commands in folders that are not on every user's path. */
+    /**
+     * A shell prefix that extends the path, because Debian installs the network commands in directories that are not on
+     * every user's path.
+     */
     private static final String PATH = "PATH=$PATH:/usr/sbin:/sbin; ";
 
-    /** What the names of all namespaces begin with. */
+    /** The common prefix of the names of all namespaces. */
     private final String name =
             "consort-" + ProcessHandle.current().pid() + "-" + Long.toString(System.nanoTime(), Character.MAX_RADIX);
 
@@ -56,7 +59,7 @@ public final class HostNetwork {
         return "10.99.0." + host;
     }
 
-    /** The words that make a command run on this host. */
+    /** Returns the command prefix that runs a command in this host's namespace. */
     List<String> prefix(int host) {
         // Unlike "ip netns exec", this keeps /sys, where the JVM finds its limits.
         return List.of("nsenter", "--net=/var/run/netns/" + namespace(host));
@@ -68,7 +71,10 @@ public final class HostNetwork {
 
     // ---- power
 
-    /** Ends everything on the host. The others get no notice: the cable is cut first. */
+    /**
+     * Simulates a power failure: kills all processes on the host and removes it. The host is disconnected first, so the
+     * other hosts get no notice.
+     */
     public void powerOff(int host) throws IOException, InterruptedException {
         disconnect(host);
         run("""
@@ -77,7 +83,10 @@ public final class HostNetwork {
                 """.formatted(namespace(host), switches, host));
     }
 
-    /** Creates the host, without the connections that it had before. */
+    /**
+     * Creates the host and connects it to the main switch. After a {@code powerOff}, the host has none of its earlier
+     * connections.
+     */
     public void powerOn(int host) throws IOException, InterruptedException {
         run("""
                 set -e
@@ -101,7 +110,10 @@ public final class HostNetwork {
         run("ip -n %s link set host%d master main up".formatted(switches, host));
     }
 
-    /** From now on, the host reaches only others that have been moved, too. {@link #connect} moves it back. */
+    /**
+     * Moves the host to the second switch, where it can reach only other hosts that were moved there. {@link #connect}
+     * moves it back.
+     */
     public void moveToOtherSwitch(int host) throws IOException, InterruptedException {
         run("ip -n %s link set host%d master other".formatted(switches, host));
     }
@@ -123,8 +135,8 @@ public final class HostNetwork {
     }
 
     /**
-     * From now on, each packet takes this long, or is lost. A process on each host relays them, which needs
-     * {@code python3} and limits the rate.
+     * Delays every packet from now on, and drops the given percentage of packets. A process on each host relays the
+     * packets, which requires {@code python3} and limits the throughput.
      */
     public void degrade(Duration delay, double lossPercent) throws IOException, InterruptedException {
         String script;
@@ -144,16 +156,16 @@ public final class HostNetwork {
         return relays.stream();
     }
 
-    /** How much was sent to the host. */
+    /** Returns the number of bytes that the switch has sent to the host. */
     public long sentBytes(int host) throws IOException, InterruptedException {
         return Long.parseLong(
                 run("ip netns exec %s cat /sys/class/net/host%d/statistics/tx_bytes".formatted(switches, host)));
     }
 
     /**
-     * The switch silently drops a host's IP packets until {@link #heal}.
+     * Makes the switch silently drop a host's IP packets until {@link #heal}.
      *
-     * @param direction {@code in} for those to the host, {@code out} for those from it, or {@code both}
+     * @param direction {@code in} for packets to the host, {@code out} for packets from the host, or {@code both}
      */
     public void cut(int host, String direction) throws IOException, InterruptedException {
         String in = "ip daddr " + address(host) + " drop;";
@@ -174,22 +186,31 @@ public final class HostNetwork {
 
     // ---- firewalls
 
-    /** The host answers connections from others with resets, also those that exist. */
+    /**
+     * Makes the host's firewall reject incoming connections to the group port with a TCP reset, including established
+     * connections.
+     */
     public void rejectConnectionsTo(int host) throws IOException, InterruptedException {
         filter(host, "input", "tcp dport " + PORT + " reject with tcp reset");
     }
 
-    /** The host answers its own connections to others with resets, also those that exist. */
+    /**
+     * Makes the host's firewall reject outgoing connections to the group port of other hosts with a TCP reset,
+     * including established connections.
+     */
     public void rejectConnectionsFrom(int host) throws IOException, InterruptedException {
         filter(host, "output", "tcp dport " + PORT + " reject with tcp reset");
     }
 
-    /** The host loses this share of the packets that arrive. */
+    /** Makes the host drop this percentage of incoming packets at random. */
     public void dropPackets(int host, int percent) throws IOException, InterruptedException {
         filter(host, "input", "numgen random mod 100 < " + percent + " drop");
     }
 
-    /** The host loses all packets from another one that are larger than this, as behind some tunnels. */
+    /**
+     * Makes the host drop all packets from the host {@code from} that are larger than the given size, as happens behind
+     * some tunnels.
+     */
     public void dropLargePackets(int host, int from, int bytes) throws IOException, InterruptedException {
         filter(host, "input", "ip saddr " + address(from) + " ip length > " + bytes + " drop");
     }
@@ -227,7 +248,7 @@ public final class HostNetwork {
         }
     }
 
-    /** Returns what the command prints. */
+    /** Runs a shell command and returns its output. */
     private static String run(String command) throws IOException, InterruptedException {
         Program.Result result = Program.of("/bin/sh", "-c", PATH + command).run();
         if (result.code() != 0) {

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** A running {@link Program}. It takes commands on standard input, and answers on standard output, line by line. */
+/** A running {@link Program}. It reads commands from standard input and responds on standard output, line by line. */
 public final class NodeProcess implements AutoCloseable {
 
     private static final String FAILED = "FAILED";
@@ -47,7 +47,7 @@ public final class NodeProcess implements AutoCloseable {
         commands.println(command);
     }
 
-    /** Sends a command, and returns the rest of the line that begins with it. */
+    /** Sends a command, waits for the output line that begins with the command, and returns the rest of that line. */
     public String ask(String command) throws IOException, InterruptedException {
         send(command);
         return await(command, Duration.ofSeconds(30));
@@ -100,7 +100,7 @@ public final class NodeProcess implements AutoCloseable {
     /** Sends SIGKILL, and waits until the process has ended. Its crash reporter keeps running. */
     @Override
     public void close() {
-        // Unlike Process.destroyForcibly, this keeps the output that was not read yet.
+        // Unlike Process.destroyForcibly, this keeps the output that has not been read yet.
         process.toHandle().destroyForcibly();
         process.onExit().join();
     }

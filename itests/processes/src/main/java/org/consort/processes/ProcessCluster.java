@@ -35,7 +35,7 @@ public final class ProcessCluster implements AutoCloseable {
         return network.orElseThrow(() -> new IllegalStateException("this cluster has no namespaces"));
     }
 
-    /** Starts the n-th node on the n-th host. */
+    /** Starts the next node. In a cluster with namespaces, the n-th node runs on the n-th host. */
     public NodeProcess start(Program program) throws IOException {
         return start(nodes.size() + 1, program, line -> {});
     }
@@ -43,8 +43,8 @@ public final class ProcessCluster implements AutoCloseable {
     /**
      * Starts a node.
      *
-     * @param host from 1; ignored on loopback
-     * @param listener gets each line of standard output, on a separate thread
+     * @param host the number of the host, starting at 1; ignored on loopback
+     * @param listener receives each line of standard output, on a separate thread
      */
     public NodeProcess start(int host, Program program, Consumer<String> listener) throws IOException {
         network.ifPresent(hosts -> program.prefix(hosts.prefix(host)));

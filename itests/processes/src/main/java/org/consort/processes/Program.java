@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A command line and its environment. A test either {@linkplain #run runs} it to its end, or {@linkplain #start starts}
- * it as a node.
+ * A command line and its environment. A test either {@linkplain #run runs} it to completion, or {@linkplain #start
+ * starts} it as a node.
  */
 public final class Program {
 
@@ -23,7 +23,7 @@ public final class Program {
     /** The exit code of a program, and its standard output and standard error. */
     public record Result(int code, String output) {
 
-        /** Fails unless this is the exit code. */
+        /** Asserts that the program exited with the given code, and returns this result. */
         public Result expect(int wanted) {
             if (code != wanted) {
                 throw new AssertionError("exit code " + code + " instead of " + wanted + ":\n" + output);
@@ -31,7 +31,7 @@ public final class Program {
             return this;
         }
 
-        /** Fails unless the output contains this text. */
+        /** Asserts that the output contains the given text, and returns this result. */
         public Result prints(String part) {
             if (!output.contains(part)) {
                 throw new AssertionError("'" + part + "' is missing in:\n" + output);
@@ -43,24 +43,24 @@ public final class Program {
     private Program() {}
 
     /**
-     * A command and its arguments. A collection or an array stands for its elements. The developer's own
-     * {@code CONSORT_HOME} is not inherited.
+     * Creates a program from a command and its arguments. A collection or an array is expanded into its elements. The
+     * program does not inherit the developer's {@code CONSORT_HOME}.
      */
     public static Program of(Object... words) {
         return new Program().prefix(words).unset("CONSORT_HOME");
     }
 
-    /** A tool of the running JDK. */
+    /** Creates a program that runs a tool of the current JDK, such as {@code java}. */
     public static Program jdk(String tool, Object... arguments) {
         return of(Path.of(System.getProperty("java.home"), "bin", tool), arguments);
     }
 
-    /** A JVM with the class path of this one. */
+    /** Creates a program that runs a main class in a new JVM, with the class path of the current JVM. */
     public static Program java(List<String> options, Class<?> main, Object... arguments) {
         return jdk("java", options, "-cp", System.getProperty("java.class.path"), main.getName(), arguments);
     }
 
-    /** Puts words before the command. */
+    /** Prepends the given words to the command line. */
     public Program prefix(Object... words) {
         builder.command().addAll(0, flatten(words).toList());
         return this;
@@ -90,7 +90,7 @@ public final class Program {
         return this;
     }
 
-    /** Removes the environment variables whose names match. */
+    /** Removes the environment variables whose names match the regular expression. */
     public Program unset(String regex) {
         builder.environment().keySet().removeIf(name -> name.matches(regex));
         return this;
@@ -108,7 +108,10 @@ public final class Program {
         return this;
     }
 
-    /** Appends all output of a node to a file. Such a node can't answer commands. */
+    /**
+     * Appends a node's standard output and standard error to a file. A test then cannot read the node's responses to
+     * commands.
+     */
     public Program outputTo(Path file) {
         builder.redirectErrorStream(true).redirectOutput(Redirect.appendTo(file.toFile()));
         return this;
@@ -120,9 +123,9 @@ public final class Program {
         return this;
     }
 
-    /** Runs the program to its end. */
+    /** Runs the program, waits until it exits, and returns its exit code and output. */
     public Result run() throws IOException, InterruptedException {
-        // Not a pipe, which a daemon that the program starts would hold open.
+        // Collect the output in a file, because a daemon that the program starts would keep a pipe open.
         Path file = Files.createTempFile("consort-test-", ".out");
         try (NodeProcess running = outputTo(file).start()) {
             boolean ended = running.process().waitFor(limitSeconds, TimeUnit.SECONDS);
@@ -136,7 +139,9 @@ public final class Program {
         }
     }
 
-    /** Starts a single process, which the caller must close. For several, use a {@link ProcessCluster}. */
+    /**
+     * Starts a single process, which the caller must close. To start several processes, use a {@link ProcessCluster}.
+     */
     public NodeProcess start() throws IOException {
         return start(line -> {});
     }

@@ -10,19 +10,20 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules in an adverse environment: firewalls that forge refusals, links with little bandwidth, small disks, second
- * processes on a data directory, and kills aimed at the last copies of the state.
+ * Generates fault schedules for an adverse environment: firewalls that forge connection refusals, links with little
+ * bandwidth, small disks, a second process on the same data directory, and crashes of the members that hold the last
+ * copies of the state.
  */
 final class AdverseSchedules {
 
     private AdverseSchedules() {}
 
-    /** For groups with logs on disk. */
+    /** Returns the schedule of this seed for a durable group. */
     static Schedule onDisk(long seed) {
         return inMemory(seed).settings(Map.of("storage", "durable"));
     }
 
-    /** For groups in memory. */
+    /** Returns the schedule of this seed for a group that keeps its state in memory. */
     static Schedule inMemory(long seed) {
         SeededRandom random = new SeededRandom(seed ^ 0x2718);
         int members = (int) random.between(3, 5);

@@ -7,11 +7,17 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Adds updates of modules in place to a schedule, sometimes in the middle of its faults. */
+/**
+ * Adds in-place updates of modules to a fault schedule. Some updates are timed to coincide with the schedule's other
+ * faults.
+ */
 final class BundleUpdateSchedules {
 
     private static final long SOON_MILLIS = 15;
-    /** Longer than a group waits in the simulation. */
+    /**
+     * The duration of an overlong update, which exceeds the time for which a simulated group waits for the module to
+     * return.
+     */
     private static final long LONG_MILLIS = 2_500;
 
     private BundleUpdateSchedules() {}

@@ -13,8 +13,9 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules in which members are silent for long enough to be bypassed, but usually return before they are suspected.
- * Further faults strike while a member is being bypassed, while it is away, and while it catches up.
+ * Generates fault schedules in which members are silent for long enough to be bypassed, but usually return before they
+ * are suspected. Further faults occur while the ring starts to bypass a member, while the member is absent, and while
+ * it catches up.
  */
 final class BypassSchedules {
 
@@ -61,7 +62,10 @@ final class BypassSchedules {
                 .withExtraFaults(faults);
     }
 
-    /** All members crash but one, which was silent shortly before and may still be bypassed. */
+    /**
+     * Returns faults that crash all members except one. The survivor is paused shortly before the crashes, and may
+     * still be bypassed.
+     */
     private List<Schedule.Timed> onlySurvivorIsSilent() {
         int survivor = random.below(members);
         long at = random.between(5, SPAN_MILLIS / 2);

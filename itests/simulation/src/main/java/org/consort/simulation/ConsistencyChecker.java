@@ -23,9 +23,9 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
- * A model that asks all replicas repeatedly for a digest of their state. The oldest member submits a question,
- * occasionally one too large for a block, and every member answers by a vote. Throws, so that its member fails, when
- * two replicas differ or when an answer never comes into the log.
+ * A model that repeatedly checks that all replicas have the same digest of their state. The oldest member submits a
+ * question, which is occasionally too large for one block, and every member answers with its digest in a vote. If two
+ * replicas differ, or an answer never appears in the log, the model throws an exception, which makes its member fail.
  */
 final class ConsistencyChecker implements StateMachine {
 
@@ -34,12 +34,12 @@ final class ConsistencyChecker implements StateMachine {
     private static final int LARGE_BYTES = 400_000;
     private static final int REMEMBERED = 200;
 
-    /** An answer that is not in the log after so many further questions is lost. */
+    /** The number of further questions after which an answer that is still not in the log counts as lost. */
     private static final int TIMEOUT_QUESTIONS = 40;
 
     /**
-     * A member that restored a state may get many questions from before it all at once, and no time to answer in
-     * between.
+     * The longer timeout for a member that has restored a snapshot. Such a member may apply many older questions at
+     * once, without time to answer in between.
      */
     private static final int TIMEOUT_QUESTIONS_AFTER_RESTORE = 140;
 
@@ -61,7 +61,7 @@ final class ConsistencyChecker implements StateMachine {
         }
     }
 
-    /** The model's API, which has no methods. */
+    /** The model, which also serves as its API object and offers no operations. */
     record Held() implements Model {
         @Override
         public Object api() {
@@ -93,7 +93,8 @@ final class ConsistencyChecker implements StateMachine {
     public void viewChanged(View next) {
         view = Optional.of(next);
         if (next.number() > viewNumber) {
-            // The first view after a restore may be in the state already.
+            // Mix each view into the digest only once. After a restore, the restored state may already include the
+            // first view.
             viewNumber = next.number();
             mix(viewNumber);
         }

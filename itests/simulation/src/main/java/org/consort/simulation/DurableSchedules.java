@@ -14,7 +14,10 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Schedules for groups with logs on disk: all processes die at once, repeatedly, and disks fail in every way. */
+/**
+ * Generates fault schedules for durable groups: all processes are killed at once, repeatedly, and disks fail in various
+ * ways.
+ */
 final class DurableSchedules {
 
     private static final long SETTLED_MILLIS = 5_000;
@@ -35,8 +38,8 @@ final class DurableSchedules {
     }
 
     /**
-     * The same with fsyncs of up to 2 s, snapshots of up to a minute, disks that hang, and crashes during changes of
-     * the stack.
+     * Returns a schedule that also has fsyncs of up to 2 s, snapshots that take up to a minute, disks that hang, and
+     * crashes during stack changes.
      */
     static Schedule slow(long seed) {
         DurableSchedules drawn = new DurableSchedules(seed);
@@ -83,7 +86,8 @@ final class DurableSchedules {
             add(random.between(5, spanMillis), other());
         }
         if (flips) {
-            // A group of three survives the loss of one disk, so nothing else may be lost permanently meanwhile.
+            // A group of three tolerates the loss of only one disk, so corrupt the disk after the group has recovered
+            // from all other faults.
             add(spanMillis + SETTLED_MILLIS, new Fault.DiskFlips(name(), random.between(1, 200)));
         }
         faults.sort(Comparator.comparingLong(Schedule.Timed::atMillis));

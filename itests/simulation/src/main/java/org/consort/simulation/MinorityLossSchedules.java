@@ -12,9 +12,9 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules in which a minority of the members dies at the worst moment, repeatedly: while a partition heals, while
- * others still receive the group's state, or without any other fault. Links can be slow, disks full, empty or copied,
- * and clocks behind. Nothing may be lost.
+ * Generates fault schedules in which a minority of the members crashes repeatedly at the worst moment: while a
+ * partition heals, while other members are still receiving the group's state, or without any other fault. Links can be
+ * slow, disks can be full, empty or copied, and clocks can be set back. The group must not lose any data.
  */
 final class MinorityLossSchedules {
 
@@ -23,14 +23,15 @@ final class MinorityLossSchedules {
 
     private MinorityLossSchedules() {}
 
-    /** For groups in memory. */
+    /** Returns the schedule of this seed for a group that keeps its state in memory. */
     static Schedule inMemory(long seed) {
         return of(seed, false);
     }
 
     /**
-     * For groups with logs on disk. A partition that ends while disks are lost may take more votes than a group can do
-     * without: the one cut off is just losing its own. So a disk is lost only in a group that is complete.
+     * Returns the schedule of this seed for a durable group. Disks are lost only while the group is complete. If disks
+     * were lost as a partition heals, the group could lose more voters than it tolerates, because the member that was
+     * cut off is losing its vote at the same time.
      */
     static Schedule onDisk(long seed) {
         return of(seed, true).settings(Map.of("storage", "durable"));

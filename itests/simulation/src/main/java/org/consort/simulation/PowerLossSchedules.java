@@ -9,8 +9,8 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Schedules for groups whose machines lose power, one after the other, all but one of them. Often that one is cut off
- * before, so that the others may have continued without it.
+ * Generates fault schedules in which all machines of a group except one lose power, one after another. The surviving
+ * member is often cut off beforehand, so the other members may have continued without it.
  */
 final class PowerLossSchedules {
 
@@ -30,7 +30,8 @@ final class PowerLossSchedules {
             if (random.chance(0.7)) {
                 faults.add(Schedule.at(at, new Fault.Split(Set.of(last), random.between(100, OUTAGE_MILLIS))));
             }
-            // Often all at once, about when the others continue without the one that is cut off.
+            // Often the machines lose power almost simultaneously, at about the time when they exclude the member that
+            // is cut off.
             boolean together = random.chance(0.6);
             long diskMicros = random.chance(0.5) ? random.between(10_000, 80_000) : 0;
             long from = together ? random.between(SUSPICION_MILLIS, SUSPICION_MILLIS + 300) : 0;

@@ -30,69 +30,83 @@ import org.consort.testkit.sim.SurvivalPolicy;
 import org.consort.testkit.sim.TestedProtocol;
 import org.consort.testkit.sim.Trace;
 
-/** Runs of the quorum protocol by seed: bare machines, or whole nodes with the models that come with Consort. */
+/**
+ * The kinds of seeded simulation run for the quorum protocol. A run uses either bare protocol instances, or whole nodes
+ * with the models that come with Consort.
+ */
 public enum QuorumRuns implements Runs {
-    /** Quorum machines over the simulator's minimal host. */
+    /** Bare instances of the quorum protocol on the simulator's minimal host. */
     BARE(Levels.BARE, QuorumRuns::schedule),
-    /** The same with 9 to 64 members. */
+    /** Bare instances of the quorum protocol in groups of 9 to 64 members. */
     MANY(Levels.BARE, seed -> RandomSchedules.ofLargeGroup(seed).policy(View.Policy.MAJORITY)),
-    /** Whole nodes: host, quorum, control. */
+    /** Whole nodes, with the real host, the quorum protocol and the control model. */
     WORLD(Levels.WHOLE, QuorumRuns::schedule),
     /**
-     * Whole nodes whose machines lose power, while one of them may be cut off. Each node knows only some of the others
+     * Whole nodes whose machines lose power, while one node may be cut off. Each node has only some of the other nodes
      * as seeds.
      */
     POWER_LOSS(Levels.PARTIAL_SEEDS, PowerLossSchedules::of),
-    /** Whole nodes, of which a minority dies at the worst moment. */
+    /** Whole nodes, a minority of which crashes at the worst moment. */
     MINORITY_LOSS(Levels.STRICT, MinorityLossSchedules::inMemory),
-    /** The same with logs on disk. */
+    /** Whole nodes with logs on disk, a minority of which crashes at the worst moment. */
     DURABLE_MINORITY_LOSS(Levels.DURABLE, MinorityLossSchedules::onDisk),
     /** Whole nodes with contradictory seed lists, in an adverse environment. */
     ADVERSE(Levels.CONTRADICTORY_SEEDS, AdverseSchedules::inMemory),
-    /** The same with logs on disk. */
+    /** Whole nodes with logs on disk and contradictory seed lists, in an adverse environment. */
     DURABLE_ADVERSE(Levels.DURABLE_CONTRADICTORY_SEEDS, AdverseSchedules::onDisk),
-    /** Whole nodes that go from the ring to the quorum protocol and back during the other faults. */
+    /** Whole nodes that switch between the ring and the quorum protocol while other faults occur. */
     PROTOCOLS(Levels.PROTOCOLS, QuorumRuns::changingProtocols),
-    /** The same with two transports, between which the group moves back and forth. */
+    /** Whole nodes that switch between the two protocols, and also between two transports. */
     TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(changingProtocols(seed))),
-    /** The same with encrypted links. */
+    /** Whole nodes with encrypted links that switch between the two protocols and between two transports. */
     GUARDED(Levels.GUARDED, seed -> TransportMigrationSchedules.in(changingProtocols(seed))),
-    /** Whole nodes with logs on disk, killed all together, with disks that fail. */
+    /** Whole nodes with logs on disk. All nodes are killed at the same time, and disks fail. */
     DURABLE(Levels.DURABLE, DurableSchedules::of),
-    /** The same with disks that are slow or hang, and crashes during changes of the stack. */
+    /** Like {@code DURABLE}, but with disks that are slow or hang, and with crashes during stack changes. */
     DURABLE_SLOW(Levels.DURABLE, DurableSchedules::slow),
-    /** The same with nodes that know only some of the others as seeds. */
+    /** Like {@code DURABLE}, but each node has only some of the other nodes as seeds. */
     DURABLE_SEEDS(Levels.DURABLE_SEEDS, DurableSchedules::of),
-    /** The same with two transports: a log that began on one may continue over the other. */
+    /**
+     * Like {@code DURABLE}, but with two transports, so a log that was started over one transport may continue over the
+     * other.
+     */
     DURABLE_TRANSPORTS(
             Levels.DURABLE_TRANSPORTS,
             seed -> TransportMigrationSchedules.with(QuorumFactory.TYPE, DurableSchedules.of(seed))),
     /** Whole nodes that change protocols, and whose modules are also updated in place. */
     REPLACED(Levels.PROTOCOLS, seed -> BundleUpdateSchedules.in(changingProtocols(seed))),
-    /** Whole nodes with logs on disk, killed all together, whose modules are also updated in place. */
+    /**
+     * Whole nodes with logs on disk that are all killed at the same time, and whose modules are also updated in place.
+     */
     REPLACED_DURABLE(Levels.DURABLE, seed -> BundleUpdateSchedules.in(DurableSchedules.of(seed))),
-    /** Quorum machines that are asked for reads. */
+    /** Bare instances of the quorum protocol, with a workload that includes linearizable reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
-    /** Quorum machines with so few requests that they are often quiescent. */
+    /** Bare instances of the quorum protocol, with so few requests that the group is often quiescent. */
     SPARSE(Levels.BARE, seed -> sparse(schedule(seed))),
-    /** The same with whole nodes, whose logs are on disk. */
+    /** Whole nodes with logs on disk, with so few requests that the group is often quiescent. */
     DURABLE_SPARSE(Levels.DURABLE, seed -> sparse(DurableSchedules.of(seed))),
-    /** Whole nodes that read, while they go from one protocol to the other and other faults occur. */
+    /** Whole nodes that perform linearizable reads while the group switches protocols and other faults occur. */
     READERS(Levels.PROTOCOLS, seed -> Runs.reading(changingProtocols(seed))),
-    /** Whole nodes on either protocol whose operators use force, most of them only where it is justified. */
+    /**
+     * Whole nodes on either protocol, with operators who force the group to continue. Most force requests apply only if
+     * the group is blocked.
+     */
     FORCED(Levels.PROTOCOLS, seed -> forced(changingProtocols(seed), Levels.EITHER)),
     /**
-     * Whole nodes with logs on disk, killed all together, whose operators use force, while the group moves between two
-     * transports.
+     * Whole nodes with logs on disk that are all killed at the same time. Operators force the group to continue, and
+     * the group moves between two transports.
      */
     FORCED_DURABLE(
             Levels.DURABLE_TRANSPORTS,
             seed -> TransportMigrationSchedules.with(
                     QuorumFactory.TYPE, forced(DurableSchedules.of(seed), Levels.ON_DISK)));
 
-    /** Made before the constants that use them. */
+    /**
+     * Holds the simulation levels. They are in a nested class so that they are initialized before the enum constants
+     * that use them.
+     */
     private static final class Levels {
-        /** What groups are forced onto. */
+        /** The stacks that an operator may choose when forcing a group that keeps its state in memory. */
         static final List<ProtocolStack> EITHER =
                 List.of(ProtocolStack.of(QuorumFactory.TYPE), ProtocolStack.of(RingFactory.TYPE));
 
@@ -103,20 +117,23 @@ public enum QuorumRuns implements Runs {
                 new TestedProtocol(new QuorumFactory(), new ByVotes(QuorumFactory.TYPE, true)));
 
         /**
-         * Clocks differ, so the incarnation of a restarted process may look older than the one that died, and prove
-         * nothing.
+         * Decides when a group of whole nodes may stall. A restart does not count as proof of a crash: clocks differ,
+         * so the new incarnation may look older than the incarnation that died.
          */
         static final SurvivalPolicy SURVIVAL = new ByVotes(QuorumFactory.TYPE, false);
 
         static final SimulationLevel WHOLE = new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()));
 
-        /** No group may stall. */
+        /** Whole nodes, for which every stall of the group counts as a violation. */
         static final SimulationLevel STRICT = new SimulationLevel.Whole(plan(left -> false, new QuorumFactory()));
 
         static final SimulationLevel PARTIAL_SEEDS =
                 new SimulationLevel.Whole(plan(SURVIVAL, new QuorumFactory()).with(SeedLists.PARTIAL));
 
-        /** On the ring, any reported stall is accepted. The ring's own runs check this more strictly. */
+        /**
+         * The plan for nodes that have both protocols. While the group runs on the ring, every reported stall is
+         * accepted; {@code RingRuns} checks the ring's stalls more strictly.
+         */
         private static final ClusterSim.Plan BOTH = plan(
                 left -> left.stream().noneMatch(QuorumRuns::isOnQuorum) || SURVIVAL.mayStall(left),
                 new RingFactory(),
@@ -134,7 +151,10 @@ public enum QuorumRuns implements Runs {
                 new QuorumFactory(),
                 new RingFactory()));
 
-        /** All nodes start again in the end, so none may stall; checkpoints come often. */
+        /**
+         * The plan for durable groups, with frequent checkpoints. All nodes restart in the end, so no stall is
+         * accepted.
+         */
         private static final ClusterSim.Plan KEPT = new ClusterSim.Plan(
                 List.of(new QuorumFactory()),
                 List.of(new ControlFactory()),
@@ -158,12 +178,12 @@ public enum QuorumRuns implements Runs {
         }
     }
 
-    /** Runs whole nodes that have both protocols, and begin on this one, through a schedule. */
+    /** Runs a schedule on whole nodes that have both protocols and start with the quorum protocol. */
     public static SimResult whole(Schedule schedule) {
         return Levels.FORCED.run(schedule);
     }
 
-    /** Runs whole nodes with logs on disk through a schedule. */
+    /** Runs a schedule on whole nodes with logs on disk. */
     public static SimResult kept(Schedule schedule) {
         return Levels.DURABLE.run(schedule.settings(Map.of("storage", "durable")));
     }
@@ -181,7 +201,7 @@ public enum QuorumRuns implements Runs {
         return level.run(schedules.apply(seed));
     }
 
-    /** Runs whole nodes with an application at each. */
+    /** Runs the schedule of this seed on whole nodes, with the given application at each node. */
     SimResult run(long seed, Application application) {
         return ClusterSim.runOnce(
                 ((SimulationLevel.Whole) level).plan(), schedules.apply(seed), Trace.none(), application);
@@ -198,8 +218,8 @@ public enum QuorumRuns implements Runs {
     }
 
     /**
-     * Settings for a random schedule: windows and timeouts of all sizes, and logs so short that slow members have to
-     * leave.
+     * Returns random protocol settings: windows and timeouts of various sizes, and sometimes a log so short that slow
+     * members have to leave.
      */
     private static Map<String, String> settings(SeededRandom random) {
         Map<String, String> settings = new HashMap<>();
@@ -213,7 +233,10 @@ public enum QuorumRuns implements Runs {
         return settings;
     }
 
-    /** Without a policy that this protocol refuses. */
+    /**
+     * Returns the random schedule of this seed, replacing the policy {@code last-survivor}, which the quorum protocol
+     * rejects, with {@code majority}.
+     */
     private static Schedule drawn(long seed) {
         Schedule any = RandomSchedules.of(seed);
         return any.policy() == View.Policy.LAST_SURVIVOR ? any.policy(View.Policy.MAJORITY) : any;
@@ -268,7 +291,7 @@ public enum QuorumRuns implements Runs {
 
     private static Map<String, String> encrypted() {
         try {
-            // Readable by its owner only, as a file of secrets has to be.
+            // A temporary file is readable only by its owner, as a secrets file must be.
             Path secrets = Files.createTempFile("consort-secrets", ".txt");
             secrets.toFile().deleteOnExit();
             Files.writeString(secrets, "one = " + "1".repeat(40));

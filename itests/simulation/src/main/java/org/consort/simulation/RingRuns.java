@@ -22,48 +22,60 @@ import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.SurvivalPolicy;
 import org.consort.testkit.sim.TestedProtocol;
 
-/** Runs of the ring by seed: bare machines, or whole nodes with the models that come with Consort. */
+/**
+ * The kinds of seeded simulation run for the ring protocol. A run uses either bare protocol instances, or whole nodes
+ * with the models that come with Consort.
+ */
 public enum RingRuns implements Runs {
-    /** Ring machines over the simulator's minimal host. */
+    /** Bare instances of the ring protocol on the simulator's minimal host. */
     BARE(Levels.BARE, RingRuns::schedule),
-    /** The same with 9 to 64 members. */
+    /** Bare instances of the ring protocol in groups of 9 to 64 members. */
     MANY(Levels.BARE, RandomSchedules::ofLargeGroup),
-    /** 9 to 64 members that are bypassed long before they are suspected. */
+    /**
+     * Bare instances of the ring protocol in groups of 9 to 64 members, where silent members are bypassed long before
+     * they are suspected.
+     */
     MANY_BYPASS(Levels.BARE_LONG_TIMEOUT, RandomSchedules::ofLargeGroup),
-    /** Whole nodes: host, ring, control. */
+    /** Whole nodes, with the real host, the ring protocol and the control model. */
     WORLD(Levels.WHOLE, RingRuns::schedule),
-    /** Ring machines whose blocks are so large that a frame holds few of them: numbers run ahead of blocks. */
+    /**
+     * Bare instances of the ring protocol, with blocks so large that only a few fit into a frame. The numbers assigned
+     * to blocks therefore arrive before the blocks themselves.
+     */
     LARGE(Levels.BARE, seed -> large(schedule(seed))),
-    /** Whole nodes that compare their states by votes, and send messages that are cut into fragments. */
+    /** Whole nodes that compare their states through votes, and send messages large enough to be fragmented. */
     CONSISTENCY(Levels.CONSISTENCY, RingRuns::schedule),
-    /** The same, and their stack is changed during the other faults. */
+    /** Like {@code CONSISTENCY}, with stack changes during the other faults. */
     STACKS(Levels.CONSISTENCY, RingRuns::withStackChanges),
-    /** The same with two transports, between which the group moves back and forth. */
+    /** Like {@code STACKS}, with two transports between which the group moves back and forth. */
     TRANSPORTS(Levels.TRANSPORTS, seed -> TransportMigrationSchedules.in(withStackChanges(seed))),
-    /** The same nodes, whose modules are updated in place during the other faults. */
+    /** Like {@code CONSISTENCY}, with in-place updates of modules during the other faults. */
     REPLACED(Levels.CONSISTENCY, RingRuns::replaced),
-    /** Whole nodes whose machines lose power, while one of them may be cut off. */
+    /** Whole nodes whose machines lose power, while one node may be cut off. */
     POWER_LOSS(Levels.PARTIAL_SEEDS, PowerLossSchedules::of),
-    /** Whole nodes, of which a minority dies at the worst moment. */
+    /** Whole nodes, a minority of which crashes at the worst moment. */
     MINORITY_LOSS(Levels.WHOLE, MinorityLossSchedules::inMemory),
     /** Whole nodes with contradictory seed lists, in an adverse environment. */
     ADVERSE(Levels.CONTRADICTORY_SEEDS, AdverseSchedules::inMemory),
-    /** Ring machines that are asked for reads. */
+    /** Bare instances of the ring protocol, with a workload that includes linearizable reads. */
     READS(Levels.BARE, seed -> Runs.reading(schedule(seed))),
-    /** Whole nodes that read, while their stack is changed and other faults occur. */
+    /** Whole nodes that perform linearizable reads while the stack changes and other faults occur. */
     READERS(Levels.CONSISTENCY, seed -> Runs.reading(withStackChanges(seed))),
-    /** Ring machines that bypass silent members long before they suspect them. */
+    /** Bare instances of the ring protocol that bypass silent members long before suspecting them. */
     BYPASS(Levels.BARE_LONG_TIMEOUT, BypassSchedules::of),
-    /** The same with whole nodes that vote, and whose stack is changed. */
+    /** Like {@code BYPASS}, but with whole nodes that compare their states through votes, and with stack changes. */
     BYPASS_WORLD(Levels.LONG_TIMEOUT, seed -> withStackChanges(BypassSchedules.of(seed)));
 
     private static final int LARGE_BYTES = 200_000;
     private static final int LARGE_GAP_FACTOR = 4;
 
-    /** Resilience that any majority of nine members meets. */
+    /** The lowest resilience that is safe with the majority policy in groups of up to nine members. */
     private static final int SAFE_RESILIENCE = 4;
 
-    /** Made before the constants that use them. */
+    /**
+     * Holds the simulation levels. They are in a nested class so that they are initialized before the enum constants
+     * that use them.
+     */
     private static final class Levels {
         static final ProtocolFactory RING = new RingFactory();
         static final SimulationLevel BARE = new SimulationLevel.Bare(new TestedProtocol(RING));
@@ -86,10 +98,11 @@ public enum RingRuns implements Runs {
                 new SimulationLevel.Whole(plan(new ControlFactory()).with(SeedLists.CONTRADICTORY));
 
         /**
-         * Survivors that are all bypassed may also block, if a dead member had lost contact with them. That member may
-         * have delivered blocks that they lack, and they can't tell: rule 3 of ADR 46. Usually {@link ByContact} allows
-         * this too, since every member of the ring has lost contact. It does not if one of them died before it had
-         * accepted that ring.
+         * Returns true if the survivors are allowed to block. Beyond what {@link ByContact} allows, they may block if
+         * all of them are bypassed and a dead member had lost contact with them. That member may have delivered blocks
+         * that the survivors lack, and they cannot find out (rule 3 of ADR 46). {@code ByContact} usually covers this
+         * case too, because every member of the bypassing ring has lost contact with the survivors. It does not if one
+         * of those members died before it had accepted that ring.
          */
         private static boolean mayBlock(List<SurvivalPolicy.Left> left) {
             return new ByContact().mayStall(left)
@@ -126,7 +139,7 @@ public enum RingRuns implements Runs {
         return level.trace(schedules.apply(seed), lines);
     }
 
-    /** Runs whole nodes through a schedule. */
+    /** Runs a schedule on whole nodes. */
     public static SimResult whole(Schedule schedule) {
         return Levels.WHOLE.run(schedule);
     }
@@ -136,7 +149,7 @@ public enum RingRuns implements Runs {
         return Runs.replayCommand(" -Dconsort.level=" + name(), seed);
     }
 
-    /** Settings of the ring for a random schedule. */
+    /** Returns random settings of the ring protocol that suit the given policy. */
     public static Map<String, String> settings(SeededRandom random, View.Policy policy) {
         Map<String, String> settings = new HashMap<>();
         if (random.chance(0.3)) {
@@ -157,8 +170,8 @@ public enum RingRuns implements Runs {
         List<Schedule.Timed> changes = new ArrayList<>();
         for (long left = random.between(1, 5); left > 0; left--) {
             String who = RandomSchedules.name(random.below(schedule.members()));
-            // Occasionally in the middle of what goes wrong: a vote that a view change interrupts, a crash after the
-            // last answer.
+            // Often time the change to coincide with another fault, so that a view change interrupts the vote, or a
+            // member crashes just after the last answer.
             long at = schedule.faults().isEmpty() || random.chance(0.4)
                     ? random.between(0, schedule.load().millis())
                     : Math.max(0, random.pick(schedule.faults()).atMillis() + random.between(-15, 15));

@@ -4,22 +4,22 @@ import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.SimResult;
 
-/** Runs of one protocol by seed, at one level. */
+/** A family of seeded simulation runs for one protocol, at one {@code SimulationLevel}. */
 public interface Runs {
 
-    /** Runs the schedule of a seed; a run that fails is traced. */
+    /** Runs the schedule of this seed. If the run fails, the result includes a trace. */
     SimResult run(long seed);
 
     /** Runs the schedule of a seed and keeps this many lines of the trace. */
     SimResult trace(long seed, int lines);
 
-    /** The command that reproduces this run. */
+    /** Returns the command that reproduces the run with this seed. */
     String replayCommand(long seed);
 
     /**
-     * The command that reproduces a run.
+     * Returns the command that reproduces a run.
      *
-     * @param options which runs: properties for {@code ReplayTest} with a blank before each
+     * @param options the system properties that select the kind of run in {@code ReplayTest}, each preceded by a space
      */
     static String replayCommand(String options, long seed) {
         return "mvn -q -B -pl itests/simulation -am test -Dsurefire.failIfNoSpecifiedTests=false -Dtest=ReplayTest"
@@ -27,7 +27,8 @@ public interface Runs {
     }
 
     /**
-     * Fails with everything that is needed to reproduce it.
+     * Runs the schedule of this seed and asserts that it passes. The failure message contains everything needed to
+     * reproduce the run.
      *
      * @throws AssertionError if a property is violated
      */
@@ -35,17 +36,20 @@ public interface Runs {
         run(seed).orThrow(replayCommand(seed));
     }
 
-    /** A schedule whose members read occasionally, some of them often. */
+    /**
+     * Returns a copy of the schedule in which members also perform linearizable reads, at a rate that depends on the
+     * seed.
+     */
     static Schedule reading(Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 3);
         return schedule.load(schedule.load().reading(random.between(3_000, 30_000)));
     }
 
     /**
-     * The runs of a protocol.
+     * Looks up a kind of run by name.
      *
-     * @param protocol its type
-     * @param level {@code BARE}, {@code WORLD} or another of its constants
+     * @param protocol the protocol's type, {@code ring} or {@code quorum}
+     * @param level the name of a constant of the protocol's enum of runs, such as {@code BARE} or {@code WORLD}
      */
     static Runs of(String protocol, String level) {
         return switch (protocol) {

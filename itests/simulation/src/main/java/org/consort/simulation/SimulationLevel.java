@@ -7,16 +7,16 @@ import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.TestedProtocol;
 import org.consort.testkit.sim.Trace;
 
-/** How much of a node is real in a run. */
+/** Determines how much of a node runs as real code in a simulation: only the protocol, or the whole node. */
 interface SimulationLevel {
 
-    /** Runs a schedule; a run that fails is traced. */
+    /** Runs a schedule. If the run fails, the result includes a trace. */
     SimResult run(Schedule schedule);
 
     /** Runs a schedule once and keeps this many lines of the trace. */
     SimResult trace(Schedule schedule, int lines);
 
-    /** Machines of a protocol over the simulator's minimal host. */
+    /** Runs bare protocol instances on the simulator's minimal host. */
     record Bare(TestedProtocol protocol) implements SimulationLevel {
         @Override
         public SimResult run(Schedule schedule) {
@@ -29,7 +29,7 @@ interface SimulationLevel {
         }
     }
 
-    /** Whole nodes: host, protocols, models. */
+    /** Runs whole nodes, with the real host, protocols and models. */
     record Whole(ClusterSim.Plan plan) implements SimulationLevel {
         @Override
         public SimResult run(Schedule schedule) {

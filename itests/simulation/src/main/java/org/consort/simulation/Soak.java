@@ -5,8 +5,8 @@ import java.util.Locale;
 import org.consort.testkit.sim.SimResult;
 
 /**
- * Runs fresh seeds until the time is over: {@code Soak RUNS SECONDS [FIRST_SEED [PROTOCOL]]}, with the names of
- * {@link RingRuns} or {@link QuorumRuns}. Exits with 1 if any failed.
+ * Runs simulations with new seeds for a given time. Usage: {@code Soak RUNS SECONDS [FIRST_SEED [PROTOCOL]]}, where
+ * RUNS is the name of a constant of {@link RingRuns} or {@link QuorumRuns}. Exits with 1 if any run failed.
  */
 public final class Soak {
 

@@ -9,7 +9,7 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Adds moves between two transports to a schedule, and closes ports that the group no longer uses. */
+/** Adds migrations between two transports to a fault schedule, and closes ports that the group no longer uses. */
 final class TransportMigrationSchedules {
 
     /** The second transport, on which no group is bootstrapped. */
@@ -19,7 +19,10 @@ final class TransportMigrationSchedules {
 
     private TransportMigrationSchedules() {}
 
-    /** Most changes of the stack in a schedule are to a transport by name; it may be the one that the group is on. */
+    /**
+     * Returns a copy of the schedule in which most stack changes also name a transport, which may be the group's
+     * current transport. Some changes are followed by stale crash evidence.
+     */
     static Schedule in(Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 3);
         List<Schedule.Timed> faults = schedule.faults().stream()
@@ -43,8 +46,8 @@ final class TransportMigrationSchedules {
     }
 
     /**
-     * The same for a schedule without changes of the stack: this protocol moves, sometimes right before all processes
-     * die.
+     * Adds transport migrations to a schedule that has no stack changes. The group keeps the given protocol. Some
+     * migrations happen just before another fault, such as the death of all processes.
      */
     static Schedule with(String protocol, Schedule schedule) {
         SeededRandom random = new SeededRandom(schedule.seed() + 4);

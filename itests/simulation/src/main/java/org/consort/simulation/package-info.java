@@ -1,6 +1,6 @@
 /**
- * Thousands of faulty schedules over the real host, ring and models. Read {@link org.consort.simulation.Runs} first;
- * {@link org.consort.simulation.Soak} runs them for a given time.
+ * Runs thousands of simulated fault schedules against the real host, ring and models. Read
+ * {@link org.consort.simulation.Runs} first. {@link org.consort.simulation.Soak} runs schedules for a given time.
  */
 @NullMarked
 package org.consort.simulation;

@@ -6,12 +6,12 @@ import org.consort.host.base.runtime.Environment;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.member.LocalMember;
 
-/** Gives the simulation's tests the parts of a group that the host does not publish. */
+/** Gives the simulation tests access to the package-private parts of a group. */
 public final class HostInternals {
 
     private HostInternals() {}
 
-    /** The current incarnation of a group's member. */
+    /** Returns the current incarnation of the group's local member. */
     public static LocalMember member(Group group) {
         return ((HostedGroup) group).local().orElseThrow();
     }

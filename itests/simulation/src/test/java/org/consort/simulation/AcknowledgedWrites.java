@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import org.consort.Outcome;
 import org.consort.testkit.check.MemoryOrder.Operation;
 
-/** What a session of a shared memory has written, as far as it knows the outcome. */
+/** Tracks the writes of one shared memory session, and their outcomes as far as the session knows them. */
 final class AcknowledgedWrites {
 
-    /** Writes that go together. */
+    /** A batch of writes that is sent in one release. */
     static final class Release {
         private final Map<String, Long> cells;
         private final long called;
@@ -23,7 +23,7 @@ final class AcknowledgedWrites {
             this.called = called;
         }
 
-        /** Whether the session still holds what was written: it is in flight, or was returned. */
+        /** Returns true if the session still holds these writes, because they are in flight or were not executed. */
         private boolean isHeld() {
             return returned.orElse(true);
         }
@@ -43,7 +43,7 @@ final class AcknowledgedWrites {
         waiting.put(cell, value);
     }
 
-    /** Everything that waits is sent. */
+    /** Records that all buffered writes are being sent, and returns them as a release. */
     Release releases() {
         Release release = new Release(waiting, shared.now());
         waiting = new TreeMap<>();
@@ -51,7 +51,7 @@ final class AcknowledgedWrites {
         return release;
     }
 
-    /** Records the outcome of a release, and of an operation behind it that read and wrote this. */
+    /** Records the outcome of a release, and of the operation sent with it, which read and wrote the given cells. */
     void recordOutcome(Release release, Outcome<?> reply, Map<String, Long> read, Map<String, Long> written) {
         release.returned = Optional.of(reply instanceof Outcome.NotExecuted || reply instanceof Outcome.Rejected);
         absorb();
@@ -78,7 +78,7 @@ final class AcknowledgedWrites {
         }
     }
 
-    /** What the session has written to a cell and cannot be sure to find in the replica. */
+    /** Returns the value that the session wrote to a cell, if that write may not have reached the replica yet. */
     Optional<Long> own(String cell) {
         if (waiting.containsKey(cell)) {
             return Optional.of(waiting.get(cell));

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A model is added to a running group whose log is in memory. */
+/** Tests adding a model to a running group whose log is in memory. */
 class AddedModelTest extends Scenarios {
 
     private record Factory(String name, Class<?> type, Supplier<Model> models) implements ModelFactory {

@@ -12,10 +12,10 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * A real protocol with a planted bug, or without a capability.
+ * Wraps a real protocol in order to plant a bug or to remove a capability.
  *
- * @param type under which it is installed
- * @param answers gets the name of each method that is called; if it returns a result, the real method is skipped
+ * @param type the name under which the protocol is installed
+ * @param answers receives the name of each method that is called; if it returns a result, the real method is skipped
  */
 record AlteredProtocol(String type, ProtocolFactory real, Function<String, Optional<?>> answers)
         implements ProtocolFactory {

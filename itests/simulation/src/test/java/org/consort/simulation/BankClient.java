@@ -23,7 +23,10 @@ import org.consort.testkit.check.StrictSerializability.Access;
 import org.consort.testkit.check.StrictSerializability.Operation;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Transfers money, updates registers, locks vaults, and uses locks even after their lease; records the answers. */
+/**
+ * A simulated database client that transfers money, updates registers, locks vaults, and uses locks even after their
+ * lease has expired. It records all outcomes for the checkers.
+ */
 final class BankClient {
 
     static final String TABLE = "bank";
@@ -32,7 +35,10 @@ final class BankClient {
     private static final long EACH = 100;
     private static final int REGISTERS = 3;
 
-    /** So many that a lost lock is sometimes held by nobody. */
+    /**
+     * The number of vaults. It is high enough that a vault whose lock has expired is sometimes not locked by any other
+     * client.
+     */
     private static final int VAULTS = 10;
 
     private final BankWorkload bank;
@@ -42,7 +48,10 @@ final class BankClient {
     private final Map<LockHandle, String> vaults = new HashMap<>();
     private int number;
 
-    /** The base of the revisions from each log position on. A reply may arrive after a forced change has raised it. */
+    /**
+     * Maps a log index to the revision base that applies from that index on. Earlier bases are kept, because a reply
+     * may arrive after a forced change has raised the base.
+     */
     private final NavigableMap<Long, Long> tokenBases = new TreeMap<>(Map.of(Long.MIN_VALUE, 0L));
 
     BankClient(BankWorkload bank, SeededRandom random, String name) {
@@ -60,7 +69,7 @@ final class BankClient {
         return tokenBases.floorEntry(index).getValue() + index;
     }
 
-    /** This member's replica has this base from this position on. */
+    /** Records that this member's replica uses this revision base from this log index on. */
     void followBase(long index, long tokenBase) {
         tokenBases.tailMap(index, true).clear();
         tokenBases.put(index, tokenBase);
@@ -127,7 +136,7 @@ final class BankClient {
                 });
     }
 
-    /** The same by a transaction that reads first. */
+    /** Transfers money with an interactive transaction, which reads both accounts before it writes. */
     private void transferInteractively(Database database) {
         Key from = account(random.below(ACCOUNTS));
         Key to = account(random.below(ACCOUNTS));
@@ -246,7 +255,10 @@ final class BankClient {
         });
     }
 
-    /** Writes under a lock that it was granted once, perhaps long ago, and sometimes releases it. */
+    /**
+     * Writes under a lock that this client was granted earlier and that may have expired long ago. Sometimes releases
+     * the lock instead.
+     */
     private void useLock(Database database) {
         if (held.isEmpty()) {
             return;

@@ -4,27 +4,27 @@ import java.nio.ByteBuffer;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 
-/** Flaws that are planted in a database. */
+/** Bugs that tests plant in the database to verify that the checkers detect them. */
 enum BankFlaw {
     /** No flaw. */
     NONE,
-    /** What is written under a lock is not refused when the lock has passed on. */
+    /** A write under a lock is accepted even after the lock has passed to another owner. */
     TAKES_STALE_TOKENS,
-    /** Linearizable reads return what this member happens to have. */
+    /** Linearizable reads return the member's local state, which may be stale. */
     READS_WHAT_IT_HAS,
-    /** A conditional write is done whatever the condition says. */
+    /** A conditional write is applied even if its condition is false. */
     IGNORES_CONDITIONS,
-    /** A watch continues from what a new incarnation begins with. */
+    /** After a state transfer, a watch resumes at the restored revision and silently skips the events in between. */
     FORGETS_WATCHES;
 
     private static final byte PUT_ONE = 1;
     private static final byte PUT_IF = 2;
     private static final byte TRANSACTION = 4;
     private static final int GRANT_BYTES = 25;
-    /** After the kind and the clock. */
+    /** The offset of the flag that announces a lock grant in a transaction. It follows the entry kind and the clock. */
     private static final int GRANT_FLAG_AT = 1 + Long.BYTES;
 
-    /** The entry as the flawed machine takes it. */
+    /** Returns the entry, altered so that the state machine exhibits this flaw. */
     Entry inject(Entry entry) {
         ByteBuffer bytes = entry.payload();
         int kind = bytes.hasRemaining() ? bytes.get(bytes.position()) : 0;
@@ -50,7 +50,7 @@ enum BankFlaw {
                 .flip();
     }
 
-    /** The context as the flawed machine uses it. */
+    /** Returns the context, wrapped so that the state machine exhibits this flaw. */
     StateMachineContext inject(StateMachineContext context) {
         return this == READS_WHAT_IT_HAS ? ForwardingContext.withStaleReads(context, BankWorkload.HAS) : context;
     }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * A bank on the database, while members crash, pause, join, are cut off, and change their stack. Planted flaws are
- * caught.
+ * Runs a bank workload on the database while members crash, pause, join, are partitioned, and change their stack. Also
+ * verifies that the checkers detect planted bugs.
  */
 class BankTest {
 
@@ -35,7 +35,10 @@ class BankTest {
                 List.of(done[0], done[1], done[2]) + " looked at");
     }
 
-    /** A machine that had been saved for an update was told that it may read, and got nothing of the log any more. */
+    /**
+     * Regression test: a state machine that had been saved for a bundle update was allowed to serve a read, although it
+     * no longer received log entries.
+     */
     @Test
     void state_machine_that_is_being_replaced_serves_no_stale_reads() {
         pass(new BankWorkload(READ_WHILE_REPLACED, BankFlaw.NONE), READ_WHILE_REPLACED);

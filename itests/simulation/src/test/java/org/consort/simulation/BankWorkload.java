@@ -23,12 +23,14 @@ import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * The database with a client at each node, which begins an operation occasionally, as long as the timers of its
- * machines run.
+ * Wraps the database model and adds a client at each node. The client starts an operation at regular intervals, as long
+ * as the timers of the node's state machine run.
  */
 final class BankWorkload extends WrappedFactory {
 
-    /** The read point of a member that asks no other: whatever revision it has. */
+    /**
+     * A marker for the read point of a flawed member that reads its local revision without contacting other members.
+     */
     static final long HAS = -1;
 
     private static final long GAP_NANOS = 8_000_000L;
@@ -53,7 +55,7 @@ final class BankWorkload extends WrappedFactory {
         return ++clock;
     }
 
-    /** The first violation, with the name of the property. */
+    /** Returns the first violation, prefixed with the name of the violated property. */
     Optional<String> violation() {
         return wrong.stream()
                 .findFirst()

@@ -27,15 +27,15 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
 /**
- * Four nodes pass barriers under random faults. A process that restarts does not take part again, and no survivor waits
- * for it unknowingly.
+ * Four nodes pass barriers under random faults. A restarted process no longer takes part, and the survivors must be
+ * notified instead of waiting for it forever.
  */
 class BarrierLossTest {
 
     private static final int PARTIES = 4;
     private static final long FAULTS_MILLIS = 1_200;
 
-    /** Long enough for a rejoin, and the grace period after it. */
+    /** The length of a run, which is long enough for a rejoin and the grace period after it. */
     private static final long MILLIS = 11_000;
 
     @Test
@@ -67,7 +67,7 @@ class BarrierLossTest {
         assertTrue(survivors[0] >= Seeds.scaled(20), survivors[0] + " survivors");
     }
 
-    /** Passes barriers until it learns of a loss. */
+    /** A client that passes barriers until a barrier is rejected because a party has left. */
     private static final class Party {
         int step;
         boolean waits;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Modules of nodes are updated in place. */
+/** Tests in-place updates of a node's modules. */
 class BundleUpdatesTest {
 
     private static final long SEEDS = Seeds.scaled(100);
@@ -36,8 +36,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * Unless it knows better, A takes two closed ports for two deaths and continues alone, while the other two, cut off
-     * from it, continue without it: the one way to break the majority policy.
+     * If A took the two closed ports as proof of two crashes, it would continue alone, while B and C, partitioned from
+     * A, continued without it. This is the only way to violate the majority policy.
      */
     @Test
     void ports_closed_for_a_transport_update_are_not_taken_as_proof_of_a_crash() {
@@ -52,7 +52,10 @@ class BundleUpdatesTest {
         }
     }
 
-    /** A protocol's bundle vanished after the vote for it, while a model's update was in progress. */
+    /**
+     * Regression test: a protocol's bundle disappeared after the vote for that protocol, while a model update was in
+     * progress.
+     */
     @Test
     void group_tolerates_a_protocol_that_is_uninstalled_right_before_its_epoch_starts() {
         RingRuns.REPLACED.pass(1838560412673041L);
@@ -64,8 +67,9 @@ class BundleUpdatesTest {
     }
 
     /**
-     * C votes for the new epoch and is cut off. The old epoch then excludes it, but the new one can't, because B's
-     * protocol never returns. A stayed blocked forever: C could neither enter the new epoch nor rejoin.
+     * C votes for the new epoch and is then partitioned. The old epoch excludes C, but the new epoch cannot, because
+     * B's protocol bundle is still missing. Regression test: member A used to stay blocked forever, because C could
+     * neither enter the new epoch nor rejoin.
      */
     @Test
     void a_member_that_only_the_old_epoch_has_excluded_rejoins() {
@@ -82,8 +86,9 @@ class BundleUpdatesTest {
     }
 
     /**
-     * C's transport is away, so only A and B have the latest entries. A crashes. B can't update its transport without
-     * C, and rejoins. It dropped its state, and the group continued with C's.
+     * C's transport is being updated, so only A and B have the latest entries. Then A crashes. B cannot complete its
+     * transport update without C, and rejoins. Regression test: B used to drop its state, and the group continued with
+     * C's older state.
      */
     @Test
     void a_member_that_rejoins_after_a_failed_update_retains_its_state() {
@@ -100,8 +105,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * The other members of its view were dead, and a model's update kept it from retaining its state. The group was
-     * bootstrapped again.
+     * Regression test: the other members of the view were dead, and a model update kept the last member from retaining
+     * its state when it left. The group was then bootstrapped again.
      */
     @Test
     void last_surviving_member_stays_in_the_group_after_a_failed_update() {
@@ -109,8 +114,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * The last member of the ring could not leave during another member's update, and dropped the answers that it
-     * collected meanwhile.
+     * Regression test: the last member of the ring could not leave during another member's update, and dropped the
+     * answers that it collected in the meantime.
      */
     @Test
     void a_leaving_member_submits_the_answers_that_it_collects() {
@@ -118,8 +123,8 @@ class BundleUpdatesTest {
     }
 
     /**
-     * The old epoch removed two of four members after its end. They never began the new one, which could not be
-     * recovered without them.
+     * Regression test: the old epoch removed two of four members after it had ended. These members never started the
+     * new epoch, which could not be recovered without them.
      */
     @Test
     void members_that_crash_during_a_protocol_update_get_the_end_of_the_old_epoch() {

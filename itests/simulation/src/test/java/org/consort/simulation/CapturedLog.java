@@ -10,14 +10,14 @@ import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
 /**
- * The SLF4J provider of these tests. It drops everything, except on a thread that asks for its log. A simulation runs
- * on one thread, so tests that run at the same time do not see each other's lines.
+ * The SLF4J provider for these tests. It discards all output, except on a thread that is capturing its log. A
+ * simulation runs on one thread, so concurrent tests do not see each other's output.
  */
 public final class CapturedLog extends NOP_FallbackServiceProvider {
 
     private static final ThreadLocal<PrintWriter> OUT = new ThreadLocal<>();
 
-    /** What is logged at level INFO or above while an action runs. */
+    /** Runs an action and returns what it logged at level INFO or above. */
     static String of(Runnable action) {
         StringWriter log = new StringWriter();
         OUT.set(new PrintWriter(log));

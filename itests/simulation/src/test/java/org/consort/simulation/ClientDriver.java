@@ -11,21 +11,22 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * A machine whose timers also drive a client, so that the client does something occasionally as long as the machine is
- * in the group.
+ * Wraps a state machine and uses its timers to drive a client. The client acts at regular intervals for as long as the
+ * state machine is in the group.
  */
 final class ClientDriver extends ForwardingMachine {
 
     private static final long TOKEN = Long.MIN_VALUE;
 
     /**
-     * How the client is driven.
+     * Defines how the client is driven.
      *
-     * @param gapNanos between two prompts
-     * @param most prompts in one incarnation
-     * @param prompt what the client does
-     * @param restored called once the machine serves with a state that it adopted
-     * @param entryMutator entries as the machine gets them, the answer is the last one's
+     * @param gapNanos the interval between two client actions
+     * @param most the maximum number of client actions in one incarnation
+     * @param prompt the client action
+     * @param restored called when the state machine starts to serve after restoring a state
+     * @param entryMutator maps each entry to the entries that the state machine applies; the result of the last one is
+     *     returned
      */
     record Options(
             long gapNanos, int most, Runnable prompt, Runnable restored, Function<Entry, List<Entry>> entryMutator) {}

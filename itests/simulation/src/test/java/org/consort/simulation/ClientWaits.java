@@ -10,7 +10,7 @@ final class ClientWaits implements Application {
 
     private static final long MILLI = 1_000_000;
 
-    /** The longest wait, and when it ended, counted from the first request. */
+    /** A client's wait, with its duration and its end time, measured from the first request. */
     record Wait(long millis, String what, long endMillis) {}
 
     private final Map<String, Wait> longest = new HashMap<>();
@@ -21,8 +21,8 @@ final class ClientWaits implements Application {
     public void started(Process process) {}
 
     /**
-     * A node that is blocked gets no requests, so the time between two answers counts as well. A failure is an endless
-     * wait.
+     * Records a wait. The time between two answers also counts as waiting, because a blocked node is sent no requests.
+     * A failed request counts as an infinite wait.
      */
     @Override
     public void answered(Answer answer) {
@@ -37,7 +37,7 @@ final class ClientWaits implements Application {
         longest.merge(answer.node(), wait, ClientWaits::longer);
     }
 
-    /** The longest wait at a node, under a load that lasted for so long. */
+    /** Returns the longest wait at a node, given the total duration of the load. */
     Wait longest(String node, long loadMillis) {
         long last = Math.min(
                 lastNanos.getOrDefault(node + "read", firstNanos), lastNanos.getOrDefault(node + "write", firstNanos));

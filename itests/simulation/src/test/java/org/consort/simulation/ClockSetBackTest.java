@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A machine loses power, and its clock is a minute behind when it comes back. Its node has to become a member again.
+ * A machine loses power, and its clock is a minute behind when it restarts. Its node must still become a member again.
  */
 class ClockSetBackTest {
 
@@ -29,7 +29,8 @@ class ClockSetBackTest {
         SimResult result = protocol.equals("ring") ? RingRuns.whole(schedule) : QuorumRuns.whole(schedule);
 
         result.orThrow("ClockSetBackTest");
-        // While messages are sent: at the end of a run, every dead process is proven dead.
+        // Check that b rejoined while messages were still being sent. Rejoining at the end proves nothing, because the
+        // simulator then reports every dead process as dead.
         Map<MemberId, Long> delivered = result.history().all(Event.Delivered.class).stream()
                 .filter(event -> event.at().name().equals("b"))
                 .collect(Collectors.groupingBy(Event.Delivered::at, Collectors.counting()));

@@ -56,7 +56,7 @@ class CollectivesTest {
         return workload.failed();
     }
 
-    /** The seed selects the protocol with which the group starts. */
+    /** Returns the simulation plan. The seed selects the protocol with which the group starts. */
     static ClusterSim.Plan plan(long seed, ModelFactory model) {
         List<ProtocolFactory> protocols = seed % 2 == 0
                 ? List.of(new RingFactory(), new QuorumFactory())
@@ -64,7 +64,7 @@ class CollectivesTest {
         return new ClusterSim.Plan(protocols, List.of(model), Map.of(), Optional.of(left -> true));
     }
 
-    /** The faults are far enough apart that a majority remains. */
+    /** Returns a random schedule whose faults are far enough apart that a majority always remains. */
     static Schedule schedule(long seed) {
         SeededRandom random = new SeededRandom(seed * 17);
         List<Schedule.Timed> faults = new ArrayList<>();

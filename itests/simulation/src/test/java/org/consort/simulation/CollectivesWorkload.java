@@ -20,9 +20,9 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Every process calls one collective operation after another, recovers after each failure, and joins again when it has
- * lost its rank. The workload checks each result, and that all members of a communicator see the same outcome of each
- * operation.
+ * Every process calls one collective operation after another, recovers the communicator after each failure, and joins
+ * again if it has lost its rank. The workload checks each result, and checks that all members of a communicator see the
+ * same outcome of each operation.
  */
 final class CollectivesWorkload implements Application {
 
@@ -36,7 +36,7 @@ final class CollectivesWorkload implements Application {
 
     private final FailureMode mode;
 
-    /** The first outcome that a member has seen. */
+    /** The first outcome that any member has seen for each operation. */
     private final Map<Position, String> outcomes = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
@@ -95,7 +95,10 @@ final class CollectivesWorkload implements Application {
         }
     }
 
-    /** Calls the same random operation at all members, and completes with whether the result is right. */
+    /**
+     * Starts a random operation, which is the same at all members. The future completes with true if the result is
+     * correct.
+     */
     private static CompletableFuture<Boolean> operation(Communicator on, SeededRandom random) {
         Set<Integer> ranks = on.members().keySet();
         int root = random.pick(List.copyOf(ranks));
@@ -138,12 +141,12 @@ final class CollectivesWorkload implements Application {
         return completed >= goal;
     }
 
-    /** The number of operations that have failed. */
+    /** Returns the number of operations that have failed. */
     int failed() {
         return failed;
     }
 
-    /** The first violation, at the end of the run. */
+    /** Returns the first violation. Must be called at the end of the run. */
     Optional<String> violation() {
         return violations.stream()
                 .findFirst()

@@ -20,7 +20,10 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A durable node uses the level and the secrets of its configuration, whatever its log or a peer says. */
+/**
+ * Tests that a durable node uses the security level and the secrets from its configuration, regardless of what its log
+ * or a peer reports.
+ */
 class ConfiguredSecurityTest {
 
     private static final Configuration ENCRYPTED =

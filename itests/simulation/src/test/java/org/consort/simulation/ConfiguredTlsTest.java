@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each node has the plain transport {@code sim} open beside the transport {@code tls}. */
+/**
+ * Tests groups that are configured to use TLS. Each node has both the plain transport {@code sim} and the transport
+ * {@code tls} open.
+ */
 class ConfiguredTlsTest extends Scenarios {
 
     @BeforeEach
@@ -31,7 +34,10 @@ class ConfiguredTlsTest extends Scenarios {
         return outcome.join();
     }
 
-    /** A member that hears a joiner on the plain transport tells it that the group runs on 'tls'. */
+    /**
+     * Asserts that a joiner on the plain transport gets no response. A member that still listened there would reply
+     * that the group runs on 'tls'.
+     */
     private void assertPlainTransportIsNotAnswered() {
         cluster.transports = List.of("sim");
         cluster.settings = cluster.settings.transport("sim").seeds("sim-a").with("bootstrap", "never");
@@ -49,7 +55,7 @@ class ConfiguredTlsTest extends Scenarios {
         assertPlainTransportIsNotAnswered();
     }
 
-    /** At first, the links on the plain transport are still up. */
+    /** With a delay of 0, the links on the plain transport are still up when the configuration changes. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000})
     void group_that_switched_to_tls_stops_using_the_plain_transport_once_tls_is_configured(int afterMillis) {

@@ -24,8 +24,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Peer-to-peer control with an application at each node: it registers its handlers once, before the first incarnation,
- * and submits changes as long as the timers of its machines run.
+ * Wraps the control model and adds an application at each node. The application registers its handlers once, before the
+ * first incarnation, and submits changes as long as the timers of the node's state machine run.
  */
 final class ControlWorkload extends WrappedFactory {
 
@@ -33,16 +33,19 @@ final class ControlWorkload extends WrappedFactory {
     private static final String LEDGER = "ledger";
     private static final long GAP_NANOS = 10_000_000L;
 
-    /** Submissions in one incarnation: they have to end before the group can come to rest. */
+    /**
+     * The maximum number of submissions in one incarnation. Submissions must stop so that the group can become
+     * quiescent.
+     */
     private static final int MOST = 35;
 
-    /** Control itself uses no negative token. */
+    /** The workload's timer token. It cannot collide, because the control model uses no negative tokens. */
     private static final long TOKEN = -1;
 
     final List<Application> applications = new ArrayList<>();
     private final Flaw flaw;
 
-    /** What goes wrong at one member, once. */
+    /** A fault that occurs once, at one member: its handler returns a different result or throws. */
     record Flaw(String member, boolean diverges, boolean fails) {
         static final Flaw NONE = new Flaw("", false, false);
     }
@@ -75,7 +78,7 @@ final class ControlWorkload extends WrappedFactory {
         };
     }
 
-    /** One node's user of control. */
+    /** The application that uses the control model at one node. */
     static final class Application {
         final Group group;
         final List<MemberId> incarnations = new ArrayList<>();
@@ -119,7 +122,7 @@ final class ControlWorkload extends WrappedFactory {
         }
     }
 
-    /** What a handler keeps, and how often it had to take over a state after it had done something. */
+    /** The state of a handler, and how often it was restored from a snapshot. */
     static final class Texts {
         final List<String> texts = new ArrayList<>();
         int adopted;
@@ -198,7 +201,7 @@ final class ControlWorkload extends WrappedFactory {
         }
     }
 
-    /** Control's machine, whose timers also wake the application. */
+    /** Wraps the control state machine so that its timers also drive the application. */
     private static final class Driven extends ForwardingMachine {
 
         private final StateMachineContext context;

@@ -21,14 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members wait for dead ones, and continue when they have learned all that they need from the crash reports, whoever
- * got them first.
+ * Tests that members that wait for dead members continue once the crash reports give them enough information, no matter
+ * which member received the reports first.
  */
 class CrashReportsTest {
 
     private static final long RETURN_MILLIS = 2_500;
 
-    /** The others had begun the next epoch when they lost power, and may not have written that down yet. */
+    /** The other members had started the next epoch when they lost power, and may not have persisted that yet. */
     @Test
     void survivor_continues_if_the_others_lose_power_right_after_a_stack_change() {
         ProtocolStack next = new ProtocolStack(RingFactory.TYPE, Map.of("window.bytes", "9000"));
@@ -46,7 +46,8 @@ class CrashReportsTest {
     }
 
     /**
-     * The epoch ends right after a bypassed member has returned, before the others have taken it out of their reports.
+     * The epoch ends right after a bypassed member has returned, before the other members have removed it from their
+     * crash reports.
      */
     @Test
     void survivor_continues_after_a_stack_change_that_waited_for_a_bypassed_member() {
@@ -61,7 +62,7 @@ class CrashReportsTest {
         }
     }
 
-    /** The oldest member coordinates the view change, but was cut off when the reports came. */
+    /** The oldest member coordinates the view change, but was partitioned when the crash reports arrived. */
     @Test
     void group_continues_if_the_coordinator_missed_the_crash_reports() {
         for (long seed = 1; seed <= Seeds.scaled(20); seed++) {
@@ -93,7 +94,9 @@ class CrashReportsTest {
         }
     }
 
-    /** The members may get its report before they are in the view with it. */
+    /**
+     * The members may receive the joiner's crash report before they have installed the view that contains the joiner.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void group_continues_if_a_joiner_crashes_or_leaves_while_it_is_being_admitted(boolean crashes) {
@@ -136,7 +139,7 @@ class CrashReportsTest {
         result.orThrow("seed " + schedule.seed());
         Map<String, Long> delivered = result.history().all(Event.Delivered.class).stream()
                 .collect(Collectors.groupingBy(event -> event.at().name(), Collectors.counting()));
-        // Each member submits 50 messages a second. For the first second, all do.
+        // Each member submits 50 messages per second, and all members are running during the first second.
         long before = 50L * schedule.members() + 50;
         assertTrue(delivered.get(who) > before + 200, delivered + ", " + schedule);
     }

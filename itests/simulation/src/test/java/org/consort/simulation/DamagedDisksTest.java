@@ -45,15 +45,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * random order.
  *
  * <p>An acknowledged write must be served if intact disks of a majority of the voters hold it. If fewer hold it, the
- * damaged disks may outvote them, as in any Raft. A node that knows it to be committed must then keep its log, and
- * refuse the others. Any other holder must save it before it is overwritten, and warn. The test searches the disks'
- * bytes to find out who holds a write.
+ * damaged disks may outvote them, as in any Raft. A node that knows that the write is committed must then keep its log
+ * and refuse to join the other nodes. Any other node that holds the write must save it before it is overwritten, and
+ * issue a warning. The test searches the raw bytes of the disks to find out which nodes hold a write.
  */
 class DamagedDisksTest {
 
     private static final long OUTAGE_MILLIS = 700;
 
-    /** A commit position is on disk after 100 ms and two writes. */
+    /** The time until a commit index is on disk: 100 ms plus two disk writes. */
     private static final long COMMIT_MILLIS = 120;
 
     private static final Pattern WRITE = Pattern.compile("write-[a-e]\\d{4}");
@@ -71,7 +71,7 @@ class DamagedDisksTest {
         seeds.forEach(DamagedDisksTest::run);
     }
 
-    /** The recovery used a term again that the damaged disk had forgotten. */
+    /** Regression test: recovery reused a Raft term that the damaged disk had lost. */
     @ParameterizedTest
     @ValueSource(longs = {263, 409})
     void seeds_that_failed_in_the_past_pass(long seed) {
@@ -113,14 +113,15 @@ class DamagedDisksTest {
     private static List<Schedule.Timed> faults(List<String> startingOrder, Set<String> damaged, SeededRandom random) {
         List<Schedule.Timed> faults = new ArrayList<>();
         if (random.chance(0.3)) {
-            // Disks that go back in time, and nodes that are cut off, may then be in an earlier epoch.
+            // Change the stack, so that disks with stale contents and partitioned nodes may be in an earlier epoch.
             ProtocolStack other =
                     ProtocolStack.of("quorum").with("storage", "durable").with("election.timeout.ms", "160");
             faults.add(Schedule.at(random.between(0, OUTAGE_MILLIS), new Fault.ChangeStack("b", other)));
         }
         long restartMillis = 1;
         for (String node : startingOrder) {
-            // The worst case is an intact node that lags, and starts early.
+            // The worst case is a node with an intact disk that lags behind and restarts early, so make that case more
+            // likely.
             if (random.chance(
                     !damaged.contains(node) && 2 * startingOrder.indexOf(node) < startingOrder.size() ? 0.6 : 0.1)) {
                 long cutMillis = random.between(1, 600) >> random.below(3);
@@ -190,8 +191,8 @@ class DamagedDisksTest {
         }
 
         /**
-         * The simulator's own checkers assume honest disks. Only its verdict that all nodes have come to rest with
-         * equal states applies.
+         * Checks the run and classifies its result. The simulator's own checkers assume undamaged disks, so the only
+         * verdict used from them is that all nodes have settled with equal states.
          */
         Ending check(SimResult result) {
             String run = "seed " + result.schedule().seed() + ": ";

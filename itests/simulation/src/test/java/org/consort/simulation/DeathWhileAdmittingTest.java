@@ -17,14 +17,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A group of two admits a third node, and the member that does not serve the joiner crashes meanwhile. The others
- * continue, whichever frame was its last one.
+ * A group of two admits a third node, and the member that is not the joiner's sponsor crashes during the admission. The
+ * sponsor and the joiner must continue, whichever frame the crashed member sent last.
  */
 class DeathWhileAdmittingTest {
 
     private static final int RUNS = Seeds.scaled(150, 14);
     private static final int JOIN_MILLIS = 1_000;
-    /** For so long, the joiner hears only the other member, which then serves it. */
+    /**
+     * For this long, the joiner receives frames only from the surviving member, which therefore becomes its sponsor.
+     */
     private static final int CUT_MILLIS = 200;
 
     @ParameterizedTest

@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Direct messages between whole nodes that crash, pause and are cut off, while links break and the stack, the transport
- * and its bundle change.
+ * Tests direct messages between simulated nodes that crash, pause and are partitioned, while links break and the stack,
+ * the transport and the transport's bundle change.
  */
 class DirectMessagesTest {
 
@@ -52,7 +52,7 @@ class DirectMessagesTest {
     void messages_arrive_in_order_and_every_call_completes_with_an_accurate_outcome(QuorumRuns runs) {
 
         Map<String, Integer> outcomes = new TreeMap<>();
-        // Fewer seeds do not produce every outcome.
+        // Use at least 8 seeds, because fewer do not produce every kind of outcome.
         LongStream.concat(LongStream.rangeClosed(1, Seeds.scaled(8, 8)), Seeds.fresh("direct messages", 2))
                 .forEach(seed -> {
                     DirectMessagesWorkload workload = new DirectMessagesWorkload(seed);
@@ -65,8 +65,8 @@ class DirectMessagesTest {
     }
 
     /**
-     * A change of the protocol alone was ordered right after a migration, and moved the group back to the old
-     * transport.
+     * Regression test: a change of only the protocol was ordered right after a transport migration, and moved the group
+     * back to the old transport.
      */
     @Test
     @Tag("full")

@@ -21,15 +21,15 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Each process sends messages and requests to random members. The workload checks what receivers see, and that each
- * outcome is true.
+ * Each process sends messages and requests to random members. The workload checks what the receivers get, and that each
+ * reported outcome matches what really happened.
  */
 final class DirectMessagesWorkload implements Application {
 
     private static final Duration TIMEOUT = Duration.ofMillis(700);
     private static final int CALLS = 400;
 
-    /** What the receiver does. */
+    /** The kind of call, which determines how the receiver responds. */
     private enum Kind {
         MESSAGE,
         REJECTED_MESSAGE,
@@ -166,7 +166,7 @@ final class DirectMessagesWorkload implements Application {
         return call.outcome.isEmpty() && call.caller.runs();
     }
 
-    /** The first violation, at the end of the run. */
+    /** Returns the first violation. Must be called at the end of the run. */
     Optional<String> violation() {
         for (Call call : calls) {
             check(!hangs(call), () -> "Termination: " + call);
@@ -184,7 +184,7 @@ final class DirectMessagesWorkload implements Application {
         return outcome instanceof Outcome.Unknown || !call.isDelivered;
     }
 
-    /** Adds the number of outcomes of each class. */
+    /** Adds the number of outcomes of each class to the map. */
     void count(Map<String, Integer> outcomes) {
         calls.forEach(call -> call.outcome.ifPresent(
                 outcome -> outcomes.merge(outcome.getClass().getSimpleName(), 1, Integer::sum)));

@@ -24,7 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeds that are looked up: no node is the first, and nodes learn of each other at different times. */
+/**
+ * Tests seeds that are looked up in DNS or in a file. No node is the designated first seed, and nodes discover each
+ * other at different times.
+ */
 class DiscoveryTest extends Scenarios {
 
     private static final List<String> NODES = List.of("a", "b", "c", "d", "e");
@@ -37,7 +40,7 @@ class DiscoveryTest extends Scenarios {
         }
     }
 
-    /** What the quorum is for, and proof that the test above would see a second group. */
+    /** Shows why the bootstrap quorum is needed, and proves that the previous test would detect a second group. */
     @Test
     void bootstrap_quorum_below_half_of_the_nodes_can_produce_two_groups() {
         int most = 0;
@@ -47,12 +50,12 @@ class DiscoveryTest extends Scenarios {
         assertEquals(2, most);
     }
 
-    /** The timelines that the first views of five nodes are of. */
+    /** Starts five nodes and returns the distinct timelines of their first views. */
     private Set<Long> bootstrapped(long seed, int quorum) {
         Random random = new Random(seed);
         replaceCluster();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", String.valueOf(quorum));
-        // The delay would hide the race.
+        // A bootstrap delay would hide the race.
         cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
         Map<String, Long> known = new HashMap<>();
         cluster.site.setNameServer(node -> {
@@ -141,7 +144,7 @@ class DiscoveryTest extends Scenarios {
         assertEquals(a.view().timeline(), b.view().timeline());
     }
 
-    /** The nodes tell each other which addresses they know, and must not keep the wrong one alive in this way. */
+    /** The nodes exchange the addresses that they know, and this must not keep the wrong address in circulation. */
     @ParameterizedTest
     @ValueSource(ints = {50, 1_000, 10_000, 40_000})
     @Tag("full")

@@ -36,7 +36,10 @@ import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 
-/** Steps of a durable group in virtual time, under a constant load and with all of the simulator's checkers. */
+/**
+ * A scripted scenario for a durable group. It runs in virtual time, under a constant load and with all of the
+ * simulator's checkers.
+ */
 final class DurableScenario implements Application {
     static final ClusterSim.Plan PLAN = new ClusterSim.Plan(
             List.of(new QuorumFactory()),
@@ -55,7 +58,7 @@ final class DurableScenario implements Application {
     /** The nodes that start with a quarter of the usual heap. */
     final Set<String> smallNodes = new HashSet<>();
 
-    /** The nodes whose configuration names the transport {@code tls} from their next start on. */
+    /** The nodes that are configured with the transport {@code tls} from their next start on. */
     final Set<String> tlsNodes = new HashSet<>();
 
     /** The outcomes of the forced changes so far. */
@@ -108,7 +111,7 @@ final class DurableScenario implements Application {
                         Outcome.Done.class::isInstance);
     }
 
-    /** A client that tries again until it gets a receipt needs no longer than this. */
+    /** Expects that a client that keeps retrying gets a receipt within this time. */
     DurableScenario servesWithin(String node, long millis) {
         return expect(
                 node,
@@ -145,7 +148,7 @@ final class DurableScenario implements Application {
         return this;
     }
 
-    /** Adds a model that claims to hold this much. */
+    /** Adds a model that reports a state of this many bytes. */
     DurableScenario withStateOf(long bytes) {
         ModelFactory large = new WrappedFactory(new ControlFactory()) {
             @Override

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Groups with logs on disk: all processes are killed, disks are full, slow, fail and flip bits; nothing acknowledged is
- * lost.
+ * Tests that durable groups lose nothing that was acknowledged, even if all processes are killed and disks fill up,
+ * slow down, fail or flip bits.
  */
 class DurableSeedsTest {
 
@@ -32,8 +32,9 @@ class DurableSeedsTest {
     }
 
     /**
-     * A batch that was in two segments; a view with a member that had only an old log; an incarnation used twice; a
-     * flipped header; a member that admits nobody; what a leader's disk never got; a tail probe that never found room.
+     * These seeds exposed the following bugs: a batch that spanned two segments; a view with a member that had only an
+     * old log; an incarnation that was used twice; a flipped bit in a header; a member that admitted no joiners;
+     * entries that never reached a leader's disk; and a tail probe for which there was never room.
      */
     @ParameterizedTest
     @ValueSource(longs = {55, 84, 339, 342, 357, 412, 1012, 1423, 10299, 61000416, 61005819})
@@ -47,9 +48,10 @@ class DurableSeedsTest {
     }
 
     /**
-     * A closed port that was reported while the group was moving there, so that it was false evidence (199, 531); one
-     * where a peer had only been looked for (1308); a snapshot that was dropped while the next incarnation read it
-     * (2432); a join request that was answered later, at the address of another transport (2021).
+     * These seeds exposed the following bugs: a closed port that was reported while the group was moving to that
+     * transport, and was false evidence of a crash (199, 531); a closed port at an address that had only been probed
+     * for a peer (1308); a snapshot that was deleted while the next incarnation was reading it (2432); and a join
+     * request that was answered late, at the address of another transport (2021).
      */
     @ParameterizedTest
     @ValueSource(longs = {199, 531, 1308, 2021, 2432})
@@ -58,8 +60,8 @@ class DurableSeedsTest {
     }
 
     /**
-     * The configuration of a node is what a bootstrap node would begin with. It says nothing about what the group had
-     * last.
+     * A node's configuration defines only the stack with which a group is bootstrapped. It does not tell which stack
+     * the group used last.
      */
     @Test
     void group_switched_to_durable_storage_survives_a_full_crash_despite_its_configured_stack() {

@@ -25,7 +25,7 @@ class DurableStackChangeTest {
         TRANSPORT(new Fault.ChangeStack("b", DURABLE.over(TransportMigrationSchedules.OTHER))),
         BUNDLE(new Fault.Replace("b", Fault.Part.PROTOCOL, 20));
 
-        @SuppressWarnings("ImmutableEnumChecker") // Faults are records.
+        @SuppressWarnings("ImmutableEnumChecker") // Faults are records, and therefore immutable.
         final Fault fault;
 
         Change(Fault fault) {

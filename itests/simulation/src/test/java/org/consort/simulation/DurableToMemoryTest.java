@@ -33,7 +33,7 @@ import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A group with its log on disk changes to a stack in memory, while its nodes crash. See ADR 55. */
+/** Tests that a durable group can change to an in-memory stack while its nodes crash. See ADR 55. */
 class DurableToMemoryTest {
 
     private static final ProtocolStack RING = ProtocolStack.of("ring");
@@ -43,7 +43,7 @@ class DurableToMemoryTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final long CHANGE_MILLIS = 400;
 
-    /** Snapshots are frequent, so that some are being written at the change. No node may stay blocked. */
+    /** Takes snapshots frequently, so that some are being written during the change. No node may stay blocked. */
     private static final ClusterSim.Plan PLAN = new ClusterSim.Plan(
             List.of(new QuorumFactory(), new RingFactory()),
             List.of(),
@@ -80,7 +80,7 @@ class DurableToMemoryTest {
         }
     }
 
-    /** The new log may begin while the old one is being deleted. */
+    /** The new log may be started while the old log is still being deleted. */
     @Test
     void group_that_switches_back_to_durable_storage_keeps_its_new_log() {
         for (long seed : seeds()) {
@@ -98,7 +98,7 @@ class DurableToMemoryTest {
     }
 
     @Test
-    @Tag("full") // A sample of the seeds does not produce every kind of restart.
+    @Tag("full") // Runs all seeds, because a sample does not produce every kind of restart.
     void outdated_log_is_never_mistaken_for_the_current_state() {
         Set<Restart> seen = EnumSet.noneOf(Restart.class);
         for (long seed = 1; seed <= Seeds.scaled(60, 60); seed++) {
@@ -121,7 +121,7 @@ class DurableToMemoryTest {
                         CHANGE_MILLIS + (random.between(0, 400) >> random.between(0, 6)),
                         new Fault.KillAll(random.chance(0.5), 300))));
         if (random.chance(0.5)) {
-            // They don't hear that the other one has begun the new epoch, and so keep their logs for longer.
+            // Neither b nor c learns that the other has started the new epoch, so both keep their logs for longer.
             faults.add(at(CHANGE_MILLIS, new Fault.Cut("b", "c", 500)));
             faults.add(at(CHANGE_MILLIS, new Fault.Cut("c", "b", 500)));
         }
@@ -134,7 +134,10 @@ class DurableToMemoryTest {
         return restart;
     }
 
-    /** Two nodes recover up to the change, while the third one may be running beyond it. */
+    /**
+     * Two nodes recover their logs up to the stack change, while the third node may already be running in the new
+     * epoch.
+     */
     @Test
     void restarted_majority_does_not_diverge_from_a_member_that_is_still_running() {
         for (long seed : seeds()) {
@@ -155,7 +158,10 @@ class DurableToMemoryTest {
         }
     }
 
-    /** Tries each node. Only one that is blocked, or waits with a log, accepts the command. */
+    /**
+     * Returns an operator's attempts to force the group at each node in turn. Only a node that is blocked, or that is
+     * waiting with a log, accepts the command.
+     */
     private static List<Schedule.Timed> operator(long seed) {
         List<Schedule.Timed> commands = new ArrayList<>();
         for (ProtocolStack stack : seed % 2 == 0 ? List.of(DURABLE) : List.of(MEMORY, DURABLE)) {
@@ -174,14 +180,20 @@ class DurableToMemoryTest {
                 > 1;
     }
 
-    /** Checks the history with the strictest rules, which a schedule with an operator does not get. */
+    /**
+     * Checks the history against the strictest rules, which the simulator does not apply to a schedule with forced
+     * changes.
+     */
     private static void assertNothingIsLost(History history) {
         History durable = new History(new History.Rules(false, false, true, false));
         history.events().forEach(durable::add);
         assertEquals(Optional.empty(), Property.firstViolation(durable));
     }
 
-    /** The node is back during the change, or after it with a log that lacks it. */
+    /**
+     * Returns two stack changes and one crash. The crashed node restarts either during the change, or after it with a
+     * log that does not contain the change.
+     */
     private static List<Schedule.Timed> changesAndOneCrash(long seed) {
         SeededRandom random = new SeededRandom(seed);
         int victim = (int) random.between(0, 2);
@@ -197,7 +209,7 @@ class DurableToMemoryTest {
         return history.all(Event.Delivered.class).stream().anyMatch(entry -> entry.epoch() >= epoch);
     }
 
-    /** Checks that a restart lost only what it may lose. */
+    /** Returns how the group restarted, and checks that it lost only the entries that this kind of restart may lose. */
     private static Restart restart(History history) {
         // The simulator stops recording when a group is bootstrapped again.
         if (history.all(Event.FinalState.class).isEmpty()) {

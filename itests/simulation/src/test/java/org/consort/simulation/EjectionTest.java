@@ -74,7 +74,7 @@ class EjectionTest {
         }
     }
 
-    /** What happens to members that a model ejects. */
+    /** Scripted tests of members that a model ejects. */
     @Nested
     class Scripted extends Scenarios {
 

@@ -42,14 +42,14 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.junit.jupiter.api.Test;
 
-/** Ends an epoch of one machine and starts the next one with another, as a change of the stack does. */
+/** Ends the epoch of one protocol instance and starts the next epoch with a new instance, as a stack change does. */
 class EpochsTest {
 
     private static final MemberId SELF = new MemberId("a", 1);
     private static final View VIEW =
             new View(1, 1, 1, View.Policy.MAJORITY, List.of(), 1, List.of(new Member(0, SELF, Map.of(), Map.of())));
 
-    /** Remembers what was delivered in which epoch; ends the epoch at the entry "end". */
+    /** Records which entries were delivered in which epoch, and ends the epoch at the entry "end". */
     private static final class Log implements EpochListener {
         final List<String> delivered = new ArrayList<>();
         Epochs epochs = new Epochs(SELF, this, new ProtocolGuard((factory, cause) -> {}));
@@ -202,7 +202,10 @@ class EpochsTest {
         assertFalse(log.epochs.hasBegun(3));
     }
 
-    /** The ring and the quorum protocol stop when their epoch is over, but a protocol need not notice that at once. */
+    /**
+     * The ring and the quorum protocol stop when their epoch ends, but a protocol is not required to notice the end
+     * immediately.
+     */
     @Test
     void after_the_end_of_an_epoch_reports_are_ignored_and_own_blocks_are_ordered_again() {
         Observed observed = new Observed();
@@ -237,7 +240,7 @@ class EpochsTest {
         assertTrue(log.epochs.prepare(next, VIEW, TimeUnit.SECONDS.toNanos(20)));
     }
 
-    /** The ring, disguised as an engine. It gives the test its context. */
+    /** Wraps the ring as an {@code EngineProtocol}, and exposes the protocol's context to the test. */
     private static final class Observed implements ProtocolFactory {
         ProtocolContext context;
         boolean isReady;

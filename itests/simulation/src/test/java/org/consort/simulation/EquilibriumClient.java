@@ -17,7 +17,7 @@ import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
 import org.consort.testkit.sim.SeededRandom;
 
-/** A client at one node that takes part in three agreements, and records what it proposes and sees. */
+/** A client at one node that takes part in three agreements, and records the values that it proposes and observes. */
 final class EquilibriumClient {
 
     static final double EPSILON = 0.001;
@@ -31,7 +31,7 @@ final class EquilibriumClient {
     private int openFreezes;
     private Optional<Agreements> agreements = Optional.empty();
 
-    /** The agreements that it takes part in. */
+    /** The agreements in which this client takes part. */
     private record Agreements(Agreement<Map<String, Long>> seen, Agreement<Double> middle, Agreement<Double> mean) {}
 
     EquilibriumClient(EquilibriumWorkload all, Group group, SeededRandom random) {
@@ -63,7 +63,7 @@ final class EquilibriumClient {
                 freezeAny(to);
             }
         } catch (ConsortException e) {
-            // It is not open yet, or the model is being updated: the next call tries again.
+            // The agreement is not open yet, or the model is being updated. The next call tries again.
             agreements.ifPresent(EquilibriumClient::open);
         }
     }
@@ -115,7 +115,7 @@ final class EquilibriumClient {
                 all.mean.proposed(name, number);
             }
             default -> {
-                // It proposes nothing.
+                // Propose nothing in this step.
             }
         }
     }
@@ -136,7 +136,7 @@ final class EquilibriumClient {
             case 1 -> freeze(to.middle(), value -> all.approximateAgreement.held(name, value));
             case 2 -> freeze(to.mean(), value -> {});
             default -> {
-                // It freezes nothing.
+                // Freeze nothing in this step.
             }
         }
     }
@@ -160,7 +160,7 @@ final class EquilibriumClient {
         to.middle().status().ifPresent(now -> all.approximateAgreement.held(name, now.value()));
     }
 
-    /** All faults are over: records the last values. */
+    /** Records the final values, after all faults have ended. */
     void end() {
         agreements.ifPresent(to -> {
             observe(to);
@@ -168,7 +168,7 @@ final class EquilibriumClient {
         });
     }
 
-    /** What is missing in the end, or counted wrongly. */
+    /** Returns a violation if the final values lack a proposal or the final mean is wrong. */
     Optional<String> finalViolation() {
         Optional<String> missing = agreements
                 .flatMap(to -> to.seen().status())
@@ -180,7 +180,7 @@ final class EquilibriumClient {
                 .map(wrong -> "ExactMean: " + wrong));
     }
 
-    /** What has not settled in the end. */
+    /** Returns a violation if a freeze is still pending or an agreement has not settled at the end of the run. */
     Optional<String> unsettled() {
         if (openFreezes > 0) {
             return Optional.of(name + " still waits for " + openFreezes + " freezes");

@@ -11,17 +11,17 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.abstraction.OrderedEntry;
 
-/** Flaws that are planted in equilibrium agreement. */
+/** Bugs that tests plant in equilibrium agreement to verify that the checkers detect them. */
 enum EquilibriumFlaw {
     /** No flaw. */
     NONE,
-    /** One member's report counts for all. */
+    /** A report from one member is treated as if every member had sent it. */
     LEARNS_FROM_ONE,
-    /** One member keeps its part of joined values to itself. */
+    /** One member sends empty reports instead of its part of a joined value. */
     KEEPS_NAMES,
-    /** One member reports a greater number than it has. */
+    /** One member reports an input that is higher than its real input, which distorts the mean. */
     ADDS_MASS,
-    /** One member moves outside the range of the proposals. */
+    /** One member reports a value outside the range of the proposals. */
     STEPS_TOO_FAR;
 
     private static final int HEAD = 9;
@@ -31,7 +31,7 @@ enum EquilibriumFlaw {
     private static final double FAR = 1_000;
     private static final String ONE = "b";
 
-    /** What a machine receives in place of this. */
+    /** Returns the entries that the flawed state machine receives instead of this entry. */
     List<Entry> onReceive(Entry entry, View view) {
         if (this != LEARNS_FROM_ONE || entry.isLocal() || entry.length() == NUMBER) {
             return List.of(entry);
@@ -49,12 +49,12 @@ enum EquilibriumFlaw {
                 .flip();
     }
 
-    /** What a member sends in place of this. */
+    /** Returns the message that the flawed member sends instead of this message. */
     private ByteBuffer onSend(ByteBuffer message) {
         ByteBuffer bytes = copy(message);
         boolean isNumber = bytes.limit() == NUMBER;
         if (this == KEEPS_NAMES && !isNumber) {
-            // No names, and no nodes that proposed them.
+            // Send a report that contains no names and no proposing nodes.
             return ByteBuffer.allocate(HEAD + 8).put(bytes.slice(0, HEAD)).rewind();
         } else if (this == ADDS_MASS && isNumber && bytes.getDouble(INPUT) != 0) {
             return bytes.putDouble(INPUT, bytes.getDouble(INPUT) + 1);
@@ -64,7 +64,7 @@ enum EquilibriumFlaw {
         return message;
     }
 
-    /** The context as the flawed machine uses it. */
+    /** Returns the context, wrapped so that the state machine exhibits this flaw. */
     StateMachineContext inject(StateMachineContext context) {
         if (this == NONE || !context.group().self().name().equals(ONE)) {
             return context;

@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Equilibrium agreement on whole nodes that crash, pause, join, are cut off, change their stack and update the model,
- * while messages are lost. Planted flaws are caught.
+ * Tests equilibrium agreement on simulated nodes that crash, pause, join, are partitioned, change their stack and
+ * update the model, while messages are lost. Also verifies that the checkers detect planted bugs.
  */
 class EquilibriumTest {
 
@@ -33,8 +33,8 @@ class EquilibriumTest {
     private static final long FAULTS_MILLIS = 1_200;
 
     /**
-     * A member that was cut off rejoins after more than two seconds, and proposes for another one; then all need time
-     * to settle.
+     * The length of a run. A partitioned member rejoins after more than two seconds and then proposes for one more
+     * second. After that, all members need time to settle.
      */
     private static final long MILLIS = 6_000;
 
@@ -68,8 +68,8 @@ class EquilibriumTest {
     }
 
     /**
-     * In the first, a member proposes while it catches up, and the view changes before it is in it. In the second, a
-     * member proposes long after all faults.
+     * With the first seed, a member proposes while it is catching up, and the view changes before that member is part
+     * of it. With the second seed, a member proposes long after all faults have ended.
      */
     @ParameterizedTest
     @ValueSource(longs = {16, 1_840_670_068_915_204L})
@@ -140,7 +140,7 @@ class EquilibriumTest {
 
     private static Schedule schedule(long seed, boolean faulty) {
         Schedule quiet = ModelSchedules.quiet(seed, MILLIS, 100_000);
-        // One member is spared, because unsettled values are lost with the last member that knows them.
+        // One member is exempt from faults, because unsettled values are lost if all members that hold them fail.
         return faulty ? quiet.faults(ModelSchedules.faults(seed * 13, FAULTS_MILLIS, 1)) : quiet;
     }
 }

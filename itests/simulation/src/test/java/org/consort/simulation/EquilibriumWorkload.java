@@ -23,8 +23,8 @@ import org.consort.testkit.check.SettledValuesAgree;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Equilibrium agreement with a client at each node that proposes occasionally, through all incarnations and versions of
- * the model, while messages get lost.
+ * Wraps the equilibrium model, drops some of its messages, and adds a client at each node. The client proposes values
+ * from time to time, across all incarnations and all versions of the model.
  */
 final class EquilibriumWorkload extends WrappedFactory {
 
@@ -42,13 +42,16 @@ final class EquilibriumWorkload extends WrappedFactory {
     private final SeededRandom random;
     private final double loss;
 
-    /** Whether each proposal to the map has its own name, so that a later one can't hide its loss. */
+    /**
+     * True if each proposal to the map uses a unique key, so that a later proposal cannot hide the loss of an earlier
+     * proposal.
+     */
     boolean hasUniqueNames;
 
-    /** Whether the clients also freeze the agreements. */
+    /** True if the clients also freeze the agreements. */
     boolean freezes;
 
-    /** How many freezes have succeeded. */
+    /** The number of freezes that have succeeded. */
     int frozen;
 
     EquilibriumWorkload(long seed, EquilibriumFlaw flaw) {
@@ -59,7 +62,7 @@ final class EquilibriumWorkload extends WrappedFactory {
     }
 
     /**
-     * The first violation, with the name of the property.
+     * Returns the first violation, prefixed with the name of the violated property.
      *
      * @param alive the members that are alive at the end
      */
@@ -73,7 +76,7 @@ final class EquilibriumWorkload extends WrappedFactory {
                 .map(v -> "LatticeAgreement: " + v)
                 .or(() -> settledValuesAgree.violation().map(v -> "SettledValuesAgree: " + v))
                 .or(() -> wrongFreezes.stream().findFirst().map(v -> "Freeze: " + v));
-        // A group that may not continue never settles.
+        // A blocked group never settles, so the final values are checked only if all survivors are active.
         return wrong.isPresent() || !left.stream().allMatch(EquilibriumClient::isActive) ? wrong : finalViolation(left);
     }
 

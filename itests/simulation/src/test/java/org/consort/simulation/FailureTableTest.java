@@ -24,14 +24,17 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table in {@code docs/reference/guarantees.md}: how many members may fail. */
+/** Verifies the table in {@code docs/reference/guarantees.md} that shows how many members may fail. */
 @Tag("full")
 class FailureTableTest {
 
     private static final int SEEDS = Seeds.scaled(3);
     private static final long APART_MILLIS = 2_000;
 
-    /** How members fail. With a report, processes crash; without one, machines fail. */
+    /**
+     * The ways in which members fail. A reported failure is a process crash with a crash report. A silent failure is
+     * the loss of a machine.
+     */
     private enum Failure {
         REPORTED(true, 0),
         SILENT(false, 0),
@@ -101,7 +104,7 @@ class FailureTableTest {
         assertEquals(members, result.history().all(Event.FinalState.class).size());
     }
 
-    /** The numbers in the row for a group of this size. */
+    /** Returns the numbers in the table's row for a group of this size. */
     private static List<Integer> row(int members) throws IOException {
         return Files.readAllLines(Path.of("../../docs/reference/guarantees.md")).stream()
                 .filter(line -> line.matches("\\| " + members + " \\| \\d.*"))
@@ -110,7 +113,7 @@ class FailureTableTest {
                 .toList();
     }
 
-    /** The group continues after this many failures, and blocks after one more. */
+    /** Asserts that the group continues after this many failures, and blocks after one more. */
     private static void assertTolerates(int failing, int members, Failure how, Function<Schedule, SimResult> stack) {
         for (long seed = 1; seed <= SEEDS; seed++) {
             Schedule quiet = Schedule.quiet(seed, members);
@@ -132,7 +135,8 @@ class FailureTableTest {
         SimResult result = stack.apply(quiet.load(load).withExtraFaults(faults));
 
         result.orThrow("FailureTableTest");
-        // Each active member submits 50 messages a second. The nodes return only after the last submission.
+        // Count the acknowledgements between the last crash and the last submission. Each active member submits 50
+        // messages per second, and the failed nodes restart only after the last submission.
         long answered = 0;
         long answeredUnderLoad = 0;
         for (Event event : result.history().events()) {

@@ -99,7 +99,7 @@ class FailureTest extends Scenarios {
         assertInstanceOf(Outcome.NotExecuted.class, kept.join());
     }
 
-    /** The others then learn its view only from its request to yield. */
+    /** Without a heartbeat, the other members learn this member's view only from its request to yield. */
     @Test
     void member_excluded_before_its_first_heartbeat_is_treated_as_excluded_and_not_as_diverged() {
         cluster.site.dropFrames((from, frame) ->
@@ -130,7 +130,7 @@ class FailureTest extends Scenarios {
     @Test
     void node_suspects_no_other_member_after_its_own_pause() {
         cluster.startAll("a", "b", "c");
-        // Shorter than the suspicion timeout of the others, longer than its own tick.
+        // The pause is shorter than the other members' suspicion timeout, but longer than this node's tick interval.
         cluster.pause("a");
         cluster.run(1900);
         cluster.resume("a");
@@ -317,7 +317,7 @@ class FailureTest extends Scenarios {
         assertInstanceOf(Outcome.Done.class, after.join());
     }
 
-    /** Nothing piles up, but no future of that node completes. */
+    /** No backlog builds up on an idle node, but none of the node's futures can complete. */
     @Test
     void blocked_callback_is_reported_in_the_status_even_on_an_idle_node() {
         cluster.seeds("a", "b");
@@ -372,8 +372,8 @@ class FailureTest extends Scenarios {
     }
 
     /**
-     * Found with a router that dropped large packets between two members. The third did not suspect either of them, and
-     * let the excluded one in again at once.
+     * Regression test for a bug found with a router that dropped large packets between two members. The third member
+     * suspected neither of them, and immediately readmitted the excluded member.
      */
     @Test
     void repeatedly_excluded_member_must_wait_to_rejoin_even_if_not_all_members_suspected_it() {

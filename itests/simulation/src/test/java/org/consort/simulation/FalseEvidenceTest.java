@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Something between the nodes refuses connections for a while, so that each side finds the other's ports closed. At
- * most one side continues, and afterwards they are one group again.
+ * A firewall or other device between the nodes refuses connections for a while, so that each side sees the other side's
+ * ports as closed. At most one side may continue, and afterwards both sides must form one group again.
  */
 class FalseEvidenceTest {
 

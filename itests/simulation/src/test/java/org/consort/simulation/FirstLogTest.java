@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A voter that ends during the change from memory to disk keeps its vote. No other node without a log may vote. */
+/**
+ * Tests that a voter that crashes during the change from memory to durable storage keeps its vote. No other node
+ * without a log may vote.
+ */
 class FirstLogTest {
 
     private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
@@ -220,7 +223,7 @@ class FirstLogTest {
         }
     }
 
-    /** Returns when the durable epoch has begun, and b has no log yet. */
+    /** Starts the change to durable storage, and returns when the durable epoch has begun but b has no log yet. */
     private void beginChangeWithSlowDiskAtB() {
         bootstrap(a, b);
         b.slowDisk(50);

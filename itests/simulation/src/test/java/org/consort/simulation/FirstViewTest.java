@@ -20,7 +20,7 @@ import org.consort.testkit.sim.SimSite;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 
-/** Whoever sees that a node is active or blocked can get its view. */
+/** Tests that a node's view is available as soon as the node is reported as active or blocked. */
 class FirstViewTest {
 
     @Test
@@ -35,7 +35,7 @@ class FirstViewTest {
                 bootstrap(new QuorumFactory()).stream().distinct().toList());
     }
 
-    /** Returns the events after the state {@code JOINING}. */
+    /** Bootstraps a group and returns the view and state events, except for the state {@code JOINING}. */
     private static List<String> bootstrap(ProtocolFactory protocol) {
         List<String> events = new ArrayList<>();
         try (SimSite site = new SimSite(1, List.of(protocol), List.of())) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Any majority of a durable group's voters serves, and no minority does. Only an operator changes the voters. */
+/**
+ * Tests that a durable group serves requests with any majority of its voters, and never with a minority. Only an
+ * operator can change the voters.
+ */
 class FixedVotersTest {
 
     static LongStream seeds() {
@@ -250,7 +253,7 @@ class FixedVotersTest {
         assertEquals(List.of(5, 5, 5, 5, 5), voters);
     }
 
-    /** The bootstrap node's log begins with a stretch in which it is the only voter. */
+    /** The bootstrap node is the only voter in the first entries of its log. */
     @Test
     void a_bootstrap_node_that_has_lost_the_end_of_its_log_does_not_resume_alone() {
         for (long seed = 1; seed <= 12; seed++) {
@@ -281,7 +284,7 @@ class FixedVotersTest {
                 .run();
     }
 
-    /** Voters die and return in quick succession. Whichever majority runs in the end has to serve. */
+    /** Voters crash and restart in quick succession. Whichever majority is running at the end must serve requests. */
     @FixedSeeds(50)
     void any_majority_of_voters_serves_requests(Seeds.Chunk seeds) {
         seeds.forEach(FixedVotersTest::churn);

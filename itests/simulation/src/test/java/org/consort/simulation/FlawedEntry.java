@@ -5,7 +5,9 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 
-/** A copy of an entry with another payload. It may be kept longer than the original. */
+/**
+ * A copy of an entry with a different payload. Unlike the original entry, the copy may be retained after the callback.
+ */
 record FlawedEntry(long index, long epoch, MemberId sender, int ordinal, boolean isLocal, ByteBuffer bytes)
         implements Entry {
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator forces groups of whole nodes to continue when their protocol can order nothing any more. */
+/** Tests that an operator can force a simulated group to continue when its protocol can no longer order messages. */
 class ForceTest {
 
     private static final ProtocolStack QUORUM = ProtocolStack.of("quorum");
@@ -47,8 +47,8 @@ class ForceTest {
     }
 
     /**
-     * Everything that any of these members delivered before the first forced view must precede that view on the
-     * timeline that continued.
+     * Asserts that everything that any of these members delivered before the first forced view also precedes that view
+     * on the forced timeline.
      */
     private static void keepsAllThatTheReachableHad(SimResult result, Set<String> reachable) {
         Set<SubmissionTag> had = new HashSet<>();
@@ -69,7 +69,7 @@ class ForceTest {
         }
     }
 
-    /** The first member to join the forced timeline. */
+    /** Returns the name of the first member that joined the forced timeline. */
     private static String firstToFollow(SimResult result) {
         return result.history().all(Event.Began.class).stream()
                 .filter(began -> Timelines.forces(began.view().timeline()) > 0)
@@ -102,8 +102,8 @@ class ForceTest {
     }
 
     /**
-     * Whatever was delivered anywhere is held by three of four: so by one of the two remaining members, delivered there
-     * or not.
+     * Every delivered entry is held by three of the four members. At least one of the two remaining members therefore
+     * holds it, even if it has not delivered it yet.
      */
     @Test
     void every_delivered_entry_survives_a_force_after_half_of_the_members_are_lost() {
@@ -132,7 +132,8 @@ class ForceTest {
     @Test
     void members_that_reconnect_during_a_force_end_up_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
-            // The side of three continues; that of two is wedged, and is forced right around the heal.
+            // The side with three members continues. The side with two members is blocked, and is forced at about the
+            // time when the partition heals.
             SimResult result = run(
                     seed,
                     5,
@@ -174,7 +175,7 @@ class ForceTest {
         }
     }
 
-    /** The forced group refuses them until the operator has moved their logs away. */
+    /** The forced group refuses the returning members until the operator has moved their logs away. */
     @Test
     void members_that_restart_with_their_old_logs_end_up_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
@@ -191,8 +192,8 @@ class ForceTest {
     }
 
     /**
-     * All processes were killed. Of three nodes, one has the log, but is in no view. The others do not return, or one
-     * of them has lost its disk.
+     * All three processes were killed. One node restarts with its log, but is in no view. The other nodes either do not
+     * return, or one of them has lost its disk.
      */
     @Test
     void node_that_cannot_recover_the_group_alone_can_be_forced_to_continue_from_its_log() {
@@ -215,8 +216,8 @@ class ForceTest {
     }
 
     /**
-     * The log of the first member begins with a view in which it is alone. Entries of members that joined later were
-     * left out.
+     * The first member's log begins with a view that contains only that member. Regression test: the entries of members
+     * that joined later used to be omitted.
      */
     @ParameterizedTest
     @ValueSource(strings = {"a", "b", "c"})
@@ -296,8 +297,9 @@ class ForceTest {
     }
 
     /**
-     * A member was forced while its log held an undecided view, and installed that view on the old timeline. It was
-     * killed before the new timeline was on disk. The old timeline then gave the same number to another view.
+     * Regression test: a member was forced while its log held an undecided view, and installed that view on the old
+     * timeline. It was killed before the new timeline was on disk. The old timeline then gave the same number to
+     * another view.
      */
     @Test
     void an_undecided_view_is_installed_on_the_forced_timeline() {

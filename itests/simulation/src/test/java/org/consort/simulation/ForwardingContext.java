@@ -11,7 +11,7 @@ import org.consort.Receipt;
 import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.StateMachineContext;
 
-/** Passes calls on to the context of a state machine. A test overrides the calls that it intercepts. */
+/** Forwards calls to the context of a state machine. A test overrides the methods that it wants to intercept. */
 abstract class ForwardingContext implements StateMachineContext {
 
     private final StateMachineContext context;
@@ -20,7 +20,7 @@ abstract class ForwardingContext implements StateMachineContext {
         this.context = context;
     }
 
-    /** A context that answers every read with this index, without asking other members. */
+    /** Returns a context that answers every read point request with this index, without contacting other members. */
     static StateMachineContext withStaleReads(StateMachineContext context, long index) {
         return new ForwardingContext(context) {
             @Override

@@ -10,7 +10,10 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 
-/** Passes calls on to a state machine, without support for handover. A test overrides the calls that it intercepts. */
+/**
+ * Forwards calls to a state machine, but does not support handover. A test overrides the methods that it wants to
+ * intercept.
+ */
 abstract class ForwardingMachine implements StateMachine {
 
     final StateMachine machine;

@@ -53,8 +53,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Reads the frames that each release sent. Never change these files: if this test fails, so would a user's rolling
- * upgrade.
+ * Reads the frames that each release sent. Never change these files: if this test fails, a user's rolling upgrade would
+ * fail too.
  */
 class FrozenFramesTest {
 
@@ -63,7 +63,10 @@ class FrozenFramesTest {
     private static final List<ProtocolFactory> PROTOCOLS = List.of(new RingFactory(), new QuorumFactory());
     private static final String FOLLOWER = "c";
 
-    /** A frame of the host, in which no two numbers are the same. */
+    /**
+     * A sample host frame, with its reader and writer. All numbers in a sample differ, so that swapped fields are
+     * detected.
+     */
     private record Sample<T>(T value, Function<ByteReader, T> reader, BiFunction<T, ByteWriter, ByteWriter> writer) {
         String hex() {
             return HEX.formatHex(writer.apply(value, new ByteWriter()).toBytes());
@@ -89,7 +92,7 @@ class FrozenFramesTest {
         }
     }
 
-    /** The follower gets only the recorded frames: the other members never run. */
+    /** The follower receives only the recorded frames. The other members do not run. */
     @ParameterizedTest
     @MethodSource("releases")
     void follower_delivers_the_recorded_messages_and_views_from_the_frames_of_each_release(Path release)
@@ -140,7 +143,7 @@ class FrozenFramesTest {
         ProtocolSim sim =
                 new ProtocolSim(protocol, Schedule.quiet(1, 4).load(new Schedule.Load(0, 0, 100, 1)), Trace.last(0));
         sim.start();
-        // Until the links are up
+        // Wait until the links are up.
         pass(sim, 20);
         return sim;
     }
@@ -170,7 +173,7 @@ class FrozenFramesTest {
         return Stream.concat(views, messages).toList();
     }
 
-    /** In the order of the files. Add new ones at the end. */
+    /** Returns the samples in the order of the lines in the recorded files. Add new samples at the end. */
     private static List<Sample<?>> samples() {
         MemberId id = new MemberId("a", 1);
         Member member = new Member(2, id, Map.of("tcp", "192.0.2.1:7800"), Map.of("zone", "east"));
@@ -230,7 +233,7 @@ class FrozenFramesTest {
                 stackEntry(new StackEntry.Proposal(20, stack, true)),
                 stackEntry(new StackEntry.Answer(20, 21, true, "why")),
                 stackEntry(new StackEntry.Endpoint(20, "192.0.2.4:7800")),
-                // Not a frame: an upgraded node reads it from its own disk.
+                // This record is not a frame, but an upgraded node must be able to read it from its own disk.
                 new Sample<>(
                         new LastView(
                                 new CrashReport(id, 20, 21, 22, Set.of(23), true),

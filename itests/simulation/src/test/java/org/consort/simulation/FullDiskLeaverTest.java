@@ -7,8 +7,8 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * A member leaves. In that moment the leader dies and the member's disk is full, so that it cannot write down who leads
- * now. It waits for its disk without keeping its thread busy, and the run comes to its end.
+ * A member leaves just as the leader crashes and the member's disk fills up, so the member cannot persist who the new
+ * leader is. The member must wait for its disk without spinning, so that the run terminates.
  */
 class FullDiskLeaverTest {
 

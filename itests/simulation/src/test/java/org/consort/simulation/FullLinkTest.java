@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members send as much as their links allow, and nothing fails. Each also asks for read points, as a holder of a lock
- * does, and makes small writes.
+ * Tests groups whose members saturate their links, without any failures. Each member also requests read points, as a
+ * lock holder does, and makes small writes.
  */
 class FullLinkTest {
 
@@ -51,7 +51,8 @@ class FullLinkTest {
 
     @ParameterizedTest
     @CsvSource({
-        // protocol, members, senders, Mbit/s, message size, level, seconds, share of the limit, ms for a small write
+        // protocol, members, senders, Mbit/s, message size, level, seconds, minimum share of the theoretical
+        // throughput, maximum median ms for a small write
         "ring,   3, 3,   20,   32000, ATOMIC,      60, 0.85,  400",
         "ring,   3, 3,  100,   32000, ATOMIC,       5, 0.9,   100",
         "ring,   3, 3, 1000,   32000, ATOMIC,       1, 0.8,   100",
@@ -84,7 +85,8 @@ class FullLinkTest {
         pass(500);
         sending.forEach(user -> user.saturate(size, level));
 
-        // A first burst of 1 MB is accepted, since nothing is known about the rate yet.
+        // Wait for the initial burst to drain. Each sender may send 1 MB at first, because the link's rate is not known
+        // yet.
         pass(Math.max(500, 8000L * members * senders / mbits));
         users.forEach(User::forgetBurst);
         pass(seconds * 1000L);
@@ -137,7 +139,7 @@ class FullLinkTest {
 
         pass(protocol.equals("ring") ? 5000 : 0);
         users.forEach(User::forgetBurst);
-        // Later, the leader's log would be full.
+        // Measure for only 5 s, because the leader's log would fill up after that.
         pass(5000);
 
         long bytes = users.get(0).sentBytes + users.get(1).sentBytes;
@@ -182,8 +184,8 @@ class FullLinkTest {
     }
 
     /**
-     * Blocks grow after the first messages were split, so one block has the fragments of several, and whole ones
-     * between them.
+     * The block size grows after the first messages have been split. One block then contains fragments of several
+     * messages, with unsplit messages between them.
      */
     @ParameterizedTest
     @CsvSource({"ring", "quorum"})
@@ -225,7 +227,10 @@ class FullLinkTest {
         assertTrue(database.get("small", Key.of("large")).isPresent());
     }
 
-    /** In a ring, a block crosses all links but one. A leader sends it to all members but its origin. */
+    /**
+     * Returns the theoretical throughput in bytes per second. In a ring, a block crosses all links but one. A leader
+     * sends a block to all members except the block's origin.
+     */
     private double limit(String protocol, List<User> sending, double link) {
         int members = users.size();
         if (protocol.equals("ring")) {
@@ -334,7 +339,7 @@ class FullLinkTest {
         }
     }
 
-    /** Links that have room for very few frames at a time. */
+    /** Tests links that can queue only a few frames at a time. */
     @Nested
     class Scripted extends Scenarios {
 

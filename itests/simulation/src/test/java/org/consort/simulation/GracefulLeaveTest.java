@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class GracefulLeaveTest {
 
-    /** Its last message may be lost with its links, and without it the other can't tell a leave from a partition. */
+    /**
+     * The leaving member's last message may be lost when its links close. Without that message, the other member cannot
+     * distinguish the leave from a partition.
+     */
     @Test
     void remaining_member_continues_after_the_other_leaves_a_group_of_two() {
         for (String leaver : List.of("a", "b")) {

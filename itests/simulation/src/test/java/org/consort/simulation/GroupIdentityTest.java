@@ -29,13 +29,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A group stays the same group, with everything that it has ordered, whoever bootstrapped it and whoever comes back.
+ * Tests that a group keeps its identity and all its ordered entries, no matter which node bootstrapped it and which
+ * nodes restart.
  */
 class GroupIdentityTest extends Scenarios {
 
     /**
-     * The members that die first are seeds, and the last one is none: nobody finds it, so it has to find those that
-     * restart.
+     * The members that crash first are seeds, but the last survivor is not. No node can discover the survivor, so the
+     * survivor must find the nodes that restart.
      */
     @ParameterizedTest
     @CsvSource({"1, 2", "1, 3", "2, 3"})
@@ -112,8 +113,8 @@ class GroupIdentityTest extends Scenarios {
     }
 
     /**
-     * It writes as soon as it can, so a second group would stay. Twelve minutes later, the members no longer look for
-     * it as a former member.
+     * The restarted seed writes as soon as it can, so a second group would persist and be detected. After twelve
+     * minutes, the members no longer look for the seed as a former member.
      */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 5170", "false, 5170", "false, 725000"})
@@ -164,7 +165,7 @@ class GroupIdentityTest extends Scenarios {
         assertTrue(a.stateDetail().contains("this node waits for b"), a.stateDetail());
     }
 
-    /** A dial of c takes longer than the first seed listens. */
+    /** A connection attempt by c takes longer than the first seed waits for other nodes before it bootstraps. */
     @ParameterizedTest
     @ValueSource(longs = {5_000, 5_700, 6_400})
     void joining_node_reaches_the_restarted_seed_before_the_seed_bootstraps_a_new_group(long downMillis) {
@@ -206,7 +207,7 @@ class GroupIdentityTest extends Scenarios {
         assertEquals(List.of("other"), cluster.history("b").entries);
     }
 
-    /** A firewall that resets connections and refuses new ones must not create two sides. */
+    /** A firewall that resets connections and refuses new connections must not cause a split brain. */
     @Test
     void a_member_whose_connections_are_all_refused_waits_and_rejoins() {
         cluster.seeds("a", "b", "c", "d");
@@ -226,7 +227,7 @@ class GroupIdentityTest extends Scenarios {
         assertEquals(List.of("before", "there"), cluster.history("a").entries);
     }
 
-    /** A refused connection is no answer. The others may have the group's state. */
+    /** A refused connection does not prove that the other nodes are gone. They may still have the group's state. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_node_that_restarts_behind_a_firewall_bootstraps_no_second_group(boolean hasLeft) {
@@ -250,8 +251,8 @@ class GroupIdentityTest extends Scenarios {
     }
 
     /**
-     * An old process may still be ending, or a backup may run. Without its last view, the node would bootstrap another
-     * group.
+     * An old process may still be shutting down, or a backup may be running. Without reading its last view, the node
+     * would bootstrap a second group.
      */
     @Test
     void node_waits_while_its_data_directory_is_locked() {
@@ -275,7 +276,7 @@ class GroupIdentityTest extends Scenarios {
         cluster.awaitTogether("a", "b");
     }
 
-    /** It can't know who may have the group's state. */
+    /** Without its last view, the node cannot know which nodes may have the group's state. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_node_whose_last_view_is_damaged_or_gone_bootstraps_no_second_group(boolean isGone) throws IOException {
@@ -291,7 +292,7 @@ class GroupIdentityTest extends Scenarios {
             if (file.startsWith("view-")) {
                 ByteBuffer content =
                         ByteBuffer.wrap(disk.open(file).readAllBytes()).order(ByteOrder.LITTLE_ENDIAN);
-                // The lengths of the records stay.
+                // Corrupt the content of each record, but leave the record lengths intact.
                 for (int i = 8; i < content.limit(); i += 8 + content.getInt(i - 8)) {
                     content.array()[i] ^= 1;
                 }
@@ -310,11 +311,14 @@ class GroupIdentityTest extends Scenarios {
         cluster.awaitTogether("a", "b");
     }
 
-    /** Its machine fails at any moment before it is admitted, and does not return. Later, the only member restarts. */
+    /**
+     * The joiner's machine fails at each possible point before its admission, and does not return. Later, the only
+     * member restarts.
+     */
     @Test
     void restarted_member_does_not_wait_for_a_joiner_that_was_never_admitted() {
         boolean isAdmitted = false;
-        // The full tier tries every moment.
+        // The full test tier uses a stride of 1, and so tries every step.
         int stride = Math.max(1, 30 / Seeds.scaled(120));
         for (int steps = 1; !isAdmitted; steps += stride) {
             replaceCluster();
@@ -337,7 +341,10 @@ class GroupIdentityTest extends Scenarios {
         }
     }
 
-    /** It has received the group's state. But a refused connection is no answer: the others continue. */
+    /**
+     * The joiner has received the group's state. A refused connection does not prove that the members are gone,
+     * however, and they are in fact still running.
+     */
     @Test
     void a_joiner_behind_a_firewall_does_not_continue_alone() {
         cluster.keepsFiles = true;
@@ -359,7 +366,10 @@ class GroupIdentityTest extends Scenarios {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** What it had retained has died with its process, so nobody waits for it when the group has to begin again. */
+    /**
+     * The state that the node had retained was lost with its process, so no node waits for it when the group must be
+     * bootstrapped again.
+     */
     @Test
     void bootstrap_does_not_wait_for_a_node_that_crashed_while_rejoining() {
         cluster.keepsFiles = true;
@@ -371,7 +381,7 @@ class GroupIdentityTest extends Scenarios {
         cluster.heal();
         Group c = cluster.group("c");
         cluster.await("c joins again", () -> c.state() == Group.State.JOINING && ConsortNode.hasLastCopy(c));
-        // The others have heard what has become of its last incarnation.
+        // Give the other members time to learn how c's last incarnation ended.
         cluster.run(5);
         cluster.kill("c");
         cluster.run(5_000);
@@ -383,7 +393,7 @@ class GroupIdentityTest extends Scenarios {
         cluster.awaitTogether("a", "b");
     }
 
-    /** A typing error in its seeds had a node bootstrap a group of its own. */
+    /** A typo in a node's seeds made it bootstrap a separate group. */
     @Test
     void after_its_seeds_are_corrected_a_node_joins_the_other_group_or_warns_if_it_has_entries() {
         for (boolean isEmpty : new boolean[] {true, false}) {
@@ -408,8 +418,8 @@ class GroupIdentityTest extends Scenarios {
     }
 
     /**
-     * Somebody starts a copy of a node's home while the node runs. Its files say how the node ended, which has not
-     * ended.
+     * A copy of a node's home is started while the node is running. The copied files claim that the node has stopped,
+     * which is false.
      */
     @Test
     void a_copy_of_a_running_node_is_refused() {
@@ -419,7 +429,7 @@ class GroupIdentityTest extends Scenarios {
         MemberId b = cluster.group("b").self();
         cluster.machine("e").copyDisk(cluster.machine("b"));
 
-        // The others may not know yet where it is when its report arrives.
+        // The other members may not know the copy's address yet when its crash report arrives.
         Group copy = cluster.start("b", "e");
         cluster.cut("a", "e");
         cluster.run(20_000);
@@ -431,7 +441,10 @@ class GroupIdentityTest extends Scenarios {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** All processes were killed, so the group is lost. It begins again when all are back and nobody has it. */
+    /**
+     * All processes were killed, so the group's state is lost. The group is bootstrapped again once all former members
+     * are back and none of them has the state.
+     */
     @Test
     void former_members_bootstrap_again_only_after_all_have_confirmed_that_the_state_is_lost() {
         cluster.keepsFiles = true;
@@ -483,7 +496,10 @@ class GroupIdentityTest extends Scenarios {
         cluster.await("no warning", () -> cluster.group("a").stateDetail().isEmpty());
     }
 
-    /** Each node has a list of its own, in any order, itself first or missing. All lists have one seed in common. */
+    /**
+     * Each node has its own seed list, in random order, which may start with the node itself or omit it. All lists have
+     * one seed in common.
+     */
     @Test
     @Tag("full")
     void nodes_with_different_seed_lists_form_one_group_or_report_how_to_fix_the_seeds() {
@@ -504,7 +520,7 @@ class GroupIdentityTest extends Scenarios {
         assertTrue(together > seeds / 2, together + " of " + seeds + " became a group");
     }
 
-    /** If all that have left it out end, the joiner has to know that this member may still have the group's state. */
+    /** If all members that excluded c crash, the joiner must know that c may still have the group's state. */
     @Test
     void joiner_learns_which_members_the_group_has_excluded() {
         cluster.startAll("a", "b", "c");
@@ -517,7 +533,7 @@ class GroupIdentityTest extends Scenarios {
         assertEquals(Set.of("a", "b", "c"), d.state().otherNames());
     }
 
-    /** The node whose name comes first would bootstrap the group, but can't. */
+    /** The node whose name sorts first would normally bootstrap the group, but it cannot. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void another_node_bootstraps_the_group_if_the_preferred_node_cannot(boolean never) {
@@ -531,14 +547,17 @@ class GroupIdentityTest extends Scenarios {
         cluster.await("a group", () -> cluster.group("b").state() == Group.State.ACTIVE);
     }
 
-    /** Each node could bootstrap the group. They write as soon as they are members, so two groups would both stay. */
+    /**
+     * Each node could bootstrap the group. The nodes write as soon as they are members, so two groups would both
+     * persist and be detected.
+     */
     @Test
     void nodes_that_all_list_themselves_first_bootstrap_one_group() {
         for (long seed = 1; seed <= Seeds.scaled(1_200); seed++) {
             Random random = new Random(seed);
             replaceCluster();
             cluster.seeds();
-            // The delay would hide the race.
+            // A bootstrap delay would hide the race.
             cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
             List<String> names = List.of("a", "b", "c");
             for (String name : names) {

@@ -17,16 +17,19 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
-/** A partition heals, and while the links come back, a machine fails. The others continue without it. */
+/**
+ * A partition heals, and a machine fails while the links are being restored. The other members must continue without
+ * that machine.
+ */
 class HealedPartitionTest {
 
-    /** For how long a member of a simulated group may be silent. */
+    /** The suspicion timeout of a simulated group. */
     private static final int SUSPICION_MILLIS = 250;
 
     private static final long CUT_MILLIS = 2_000;
     private static final long HEALED_MILLIS = 1_000 + CUT_MILLIS;
 
-    /** As when a switch restarts. */
+    /** This is what happens when a network switch restarts. */
     @Test
     void survivors_continue_if_a_machine_fails_after_all_links_were_cut() {
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
@@ -38,7 +41,10 @@ class HealedPartitionTest {
         }
     }
 
-    /** Only some members notice the outage. The first link that returns is one to a machine that fails soon after. */
+    /**
+     * Only some members notice the outage. The first link that is restored leads to a machine that fails soon
+     * afterwards.
+     */
     @Test
     void survivors_continue_if_a_machine_fails_after_an_outage_as_long_as_the_suspicion_timeout() {
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {
@@ -60,7 +66,7 @@ class HealedPartitionTest {
         cuts.add(Schedule.at(1_000, new Fault.Cut(other, one, millis)));
     }
 
-    /** Two members never hear each other again: one of them fails. */
+    /** The link between two of the members is never restored, and one of these two members fails. */
     @Test
     void survivors_continue_if_a_machine_fails_while_links_are_restored_one_by_one() {
         List<String> names = List.of("a", "b", "c");
@@ -82,9 +88,9 @@ class HealedPartitionTest {
     }
 
     /**
-     * Each of five members hears only its neighbours: no three of them can form a ring. They have to wait.
-     * Occasionally, three of them form a view before the first of them notices that it does not hear the third, and
-     * exclude one more. That happened in 22 of 400 runs, and in 33 of 50 if the coordinator did not wait.
+     * Each of five members can reach only its neighbours in a chain, so no three members can form a ring, and all must
+     * wait. Occasionally, three members form a view before the first notices that it cannot reach the third, and then
+     * exclude one more member. This happened in 22 of 400 runs, and in 33 of 50 runs when the coordinator did not wait.
      */
     @Test
     void members_connected_only_in_a_chain_rarely_shrink_the_view_below_three() {
@@ -148,7 +154,7 @@ class HealedPartitionTest {
         Map<String, Long> delivered = result.history().all(Event.Delivered.class).stream()
                 .filter(event -> !event.at().name().equals(lost))
                 .collect(Collectors.groupingBy(event -> event.at().name(), Collectors.counting()));
-        // Each member submits 50 messages a second, for six more seconds.
+        // Each member submits 50 messages per second, for six more seconds.
         assertTrue(
                 delivered.values().stream().allMatch(count -> count > 150L * members),
                 "seed " + seed + ", lost " + lost + " at " + at + ": " + delivered);

@@ -29,16 +29,17 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
- * A state machine for tests: remembers every entry as text. An entry "vote" makes every member answer with its name,
- * "eject c" makes them eject c, and no joiner has room for "too much".
+ * A state machine for tests that records every entry as text. Some entries have special effects: "vote" makes every
+ * member answer with its name, "eject c" makes the members eject c, and "too much" makes every joiner run out of memory
+ * when it restores the state.
  */
 final class HistoryModel implements StateMachine {
 
-    /** The API that users hold: the machine of the current incarnation, and those of earlier ones. */
+    /** The model's API object. It gives access to the state machines of the current and all earlier incarnations. */
     static final class NodeModel implements Model {
         final List<HistoryModel> machines = new ArrayList<>();
 
-        /** How many snapshots were written, by all machines. */
+        /** The number of snapshots that all state machines of this model have written. */
         int written;
 
         Consumer<StateMachineContext> atFirstView = context -> {};
@@ -46,7 +47,7 @@ final class HistoryModel implements StateMachine {
         boolean supportsHandover;
         boolean closesStream;
 
-        /** The method that throws, or empty. */
+        /** The name of the method that throws, or empty if none does. */
         String failsIn = "";
 
         void failIfIn(String method) {
@@ -110,12 +111,12 @@ final class HistoryModel implements StateMachine {
     final StateMachineContext context;
     boolean stopped;
     int received;
-    /** The name of a method that fails to decode something; empty if none does. */
+    /** The name of the method that throws a decoding error, or empty if none does. */
     String misreadsIn = "";
-    /** Whether its state can't be written. */
+    /** True if writing a snapshot throws an exception. */
     boolean isUnreadable;
 
-    /** Is written before its state. */
+    /** Data that is written to a snapshot before the state. */
     Snapshot prefix = out -> {};
     /** Makes {@link #snapshot} throw an error. */
     boolean lacksClass;
@@ -160,7 +161,9 @@ final class HistoryModel implements StateMachine {
         return entry.isLocal() ? ByteBuffer.wrap(("#" + entries.size()).getBytes(StandardCharsets.UTF_8)) : NOTHING;
     }
 
-    /** There is no memory to describe it at first. */
+    /**
+     * An out-of-memory error whose {@code toString} also throws the first three times, as if the heap were still full.
+     */
     private static final class HeapFull extends OutOfMemoryError {
         private static final long serialVersionUID = 1L;
         private int failures = 3;
@@ -174,7 +177,7 @@ final class HistoryModel implements StateMachine {
         }
     }
 
-    /** "eject c" is for all members, "eject c but b" for all but b. */
+    /** Ejects a member. "eject c" is executed by all members, and "eject c but b" by all members except b. */
     private void eject(String[] words) {
         String own = context.group().self().name();
         if (words.length < 4 || !words[3].equals(own)) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With the default timeouts. */
+/** Tests the heartbeat traffic and the failure detection of an idle group, with the default timeouts. */
 class IdleGroupTest extends Scenarios {
 
     @BeforeEach
@@ -85,7 +85,7 @@ class IdleGroupTest extends Scenarios {
         assertEquals(5, cluster.group("n1").view().size());
     }
 
-    /** A lease lasts for 1.5 s. */
+    /** The member must not be excluded before its lease has expired, which takes 1.5 s. */
     @ParameterizedTest
     @ValueSource(ints = {0, 90, 180, 270, 360})
     void silent_member_is_excluded_close_to_the_suspicion_timeout(int phaseMillis) {
@@ -118,7 +118,9 @@ class IdleGroupTest extends Scenarios {
         assertUsualTick("n0", "n1");
     }
 
-    /** A new process at the first seed listens for members only briefly before it bootstraps a group. */
+    /**
+     * A new process at the first seed's address waits only briefly for existing members before it bootstraps a group.
+     */
     @Test
     void members_keep_the_normal_tick_rate_while_the_first_seed_is_missing() {
         start(3);

@@ -33,7 +33,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes that still have their state receive only what they have missed, and then have the same state as the others. */
+/**
+ * Tests that a node that still has its state receives only the entries that it missed, and then has the same state as
+ * the other members.
+ */
 class IncrementalRejoinTest {
 
     private static final long SEEDS = Seeds.scaled(3, 3);
@@ -72,8 +75,8 @@ class IncrementalRejoinTest {
     }
 
     /**
-     * Without resilience, a member delivers entries that the others never receive. They order other entries at those
-     * indexes.
+     * With a resilience of 0, a member can deliver entries that the other members never receive. The other members then
+     * order different entries at the same indexes.
      */
     @Test
     void node_needs_a_full_transfer_if_it_has_entries_that_the_group_lacks() {
@@ -114,8 +117,8 @@ class IncrementalRejoinTest {
     }
 
     /**
-     * A node that still has its state receives only the entries that it has missed, unless that state can't be
-     * continued.
+     * A node that still has its state receives only the entries that it missed, unless the group cannot continue from
+     * that state.
      */
     @Nested
     class Scripted extends Scenarios {
@@ -403,7 +406,7 @@ class IncrementalRejoinTest {
             assertEquals(0, count("a", "recent.log.bytes"));
         }
 
-        /** c applies the entry that it has missed, but has no link with b. */
+        /** Lets c apply the entry that it missed, but keeps c from being admitted by cutting its link to b. */
         private void catchUpWithoutAdmission() {
             exclude("c");
             cluster.submit("a", "missed");

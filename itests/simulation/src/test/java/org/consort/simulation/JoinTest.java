@@ -65,7 +65,7 @@ class JoinTest extends Scenarios {
         assertTrue(message.contains("'static.members' must list different node names"), message);
     }
 
-    /** Without a log, nobody would learn what is wrong. */
+    /** Without logging, the user would otherwise never learn what is wrong. */
     @Test
     void node_without_logging_prints_why_it_is_waiting_to_join() {
         cluster.seeds("a");
@@ -113,7 +113,7 @@ class JoinTest extends Scenarios {
         }
     }
 
-    /** The joiner never has the newest entry, and it needs 300 ms to confirm one. */
+    /** The joiner never has the newest entry, because it needs 300 ms to confirm an entry. */
     @Test
     void node_with_high_latency_joins_while_the_group_writes() {
         cluster.seeds("a");
@@ -297,7 +297,7 @@ class JoinTest extends Scenarios {
         return group.statistics().number(name, 0);
     }
 
-    /** Starts a joiner, whose restore begins before the snapshot has arrived, and does not continue. */
+    /** Starts a joiner whose restore begins before the whole snapshot has arrived, and then blocks. */
     private Group startStreaming(String name) {
         cluster.settings = cluster.settings.with("transfer.window.bytes", "524288");
         cluster.startAll("a", "b");
@@ -319,7 +319,7 @@ class JoinTest extends Scenarios {
         cluster.cut("c", "b");
         cluster.start("c");
         cluster.await("a restored state", () -> cluster.group("c").stateDetail().contains("waiting for links with b"));
-        // The sponsor hears nothing of the joiner, which hears the sponsor all the time.
+        // The sponsor receives nothing from the joiner, but the joiner keeps receiving frames from the sponsor.
         cluster.cut("c", "a");
         cluster.run(7_000);
         cluster.heal();

@@ -47,7 +47,10 @@ class JoinThrottleTest {
         Schedule.at(0, new Fault.Throttle("d", 200_000, 60_000)), Schedule.at(100, new Fault.Join("d"))
     };
 
-    /** A model whose state has this size. Without it, the joiner would be admitted before it can fall behind. */
+    /**
+     * A model whose state has this many bytes. Without such a state, the joiner would be admitted before it could fall
+     * behind.
+     */
     private record Padding(int bytes) implements ModelFactory, Model, StateMachine {
         @Override
         public String name() {
@@ -117,7 +120,10 @@ class JoinThrottleTest {
         }
     }
 
-    /** The state takes a second on the joiner's link. The last two loads are faster than that link. */
+    /**
+     * The state transfer takes one second on the joiner's link. In the last two cases, the group writes faster than
+     * that link can carry.
+     */
     @ParameterizedTest
     @CsvSource({
         "ring, 8, 50000, 1500",
@@ -172,7 +178,10 @@ class JoinThrottleTest {
                 .faults(SLOW_JOINER);
     }
 
-    /** Throws if a checker finds a violation. */
+    /**
+     * Runs the schedule and returns true if the joiner was admitted before the load ended. Throws if a checker finds a
+     * violation.
+     */
     private static boolean isAdmittedUnderLoad(String protocol, Schedule schedule, String lowestRate) {
         ClusterSim.Plan plan = new ClusterSim.Plan(
                 List.of(protocol.equals("ring") ? new RingFactory() : new QuorumFactory()),

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bare protocols with up to 64 members. */
+/** Tests the protocols on their own, without the host, in groups of up to 64 members. */
 @Tag("full")
 class LargeGroupTest {
 
@@ -138,7 +138,7 @@ class LargeGroupTest {
         run(sim, 1_000, () -> false);
         sim.inject(new Fault.Pause("b", 10_000));
 
-        // A refusal from a later term deposes the leader, and its disk keeps it from campaigning.
+        // A refusal with a later term deposes the leader, and its failed disk prevents it from starting an election.
         View view = sim.view("a").orElseThrow();
         ByteBuffer refusal = new ByteWriter()
                 .putByte(3)

@@ -17,13 +17,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * All members but one crash. The last one continues as soon as it knows that the others did not continue without it.
+ * All members but one crash. The last member continues as soon as it knows that the other members did not continue
+ * without it.
  */
 class LastMemberTest {
 
     private static final int RESTART_MILLIS = 4_000;
 
-    /** The machines lose power at once. */
+    /** The machines of the other members lose power at the same time. */
     @ParameterizedTest
     @ValueSource(ints = {2, 3, 4, 5})
     void last_member_continues_after_the_other_machines_have_restarted(int members) {
@@ -36,7 +37,7 @@ class LastMemberTest {
         }
     }
 
-    /** Only the processes crash, at once or one after the other. Their nodes do not return. */
+    /** Only the processes crash, either at the same time or one after the other. They are not restarted. */
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 5, 20, 60, 200, 1_000})
     void the_last_member_continues_at_once_when_the_processes_of_the_others_crash(long gapMillis) {
@@ -53,8 +54,8 @@ class LastMemberTest {
     }
 
     /**
-     * Runs a group for 12 s, of which all members but the first crash after 1 s. Returns how many messages each
-     * incarnation has delivered.
+     * Runs a group for 12 s. All members but the first crash after 1 s. Returns how many messages each incarnation
+     * delivered.
      */
     private static Map<String, Long> run(long seed, int members, Fault.Crash how, long gapMillis) {
         List<Schedule.Timed> faults = new ArrayList<>();

@@ -20,7 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Leases and branches of the database, while members crash, pause and are cut off, and the stack and the model change.
+ * Tests the database's leases and conditional transactions (branches) while members crash, pause and are partitioned,
+ * and while the stack and the model change.
  */
 class LeasesTest {
 
@@ -62,7 +63,10 @@ class LeasesTest {
         };
     }
 
-    /** Responds with a number, as to a renewal. */
+    /**
+     * Wraps a state machine so that it skips entries of this kind. It returns a number for them, as it would for a
+     * successful renewal.
+     */
     private static StateMachine ignoring(int kind, StateMachine machine) {
         return (StateMachine) Proxy.newProxyInstance(
                 LeasesTest.class.getClassLoader(),

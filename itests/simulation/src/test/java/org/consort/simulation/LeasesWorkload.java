@@ -16,8 +16,8 @@ import org.consort.database.Transaction;
 import org.consort.testkit.sim.Application;
 
 /**
- * Processes compete for two rows, as clients of etcd do: a branch writes them with a lease if they are absent. The
- * winner renews its lease a few times, and then lets it expire.
+ * Processes compete for two rows, as etcd clients do: a conditional transaction writes both rows with a lease if they
+ * are absent. The winner renews its lease a few times, and then lets it expire.
  */
 final class LeasesWorkload implements Application {
 
@@ -26,14 +26,16 @@ final class LeasesWorkload implements Application {
     private static final Duration TIME = Duration.ofMillis(300);
     private static final int RENEWALS = 3;
 
-    /** By revision. */
+    /** The winners' terms, keyed by the revision at which each was won. */
     private final TreeMap<Long, Term> terms = new TreeMap<>();
 
     private final List<String> violations = new ArrayList<>();
     private int claimsLeft = Integer.MAX_VALUE;
     private int goal = Integer.MAX_VALUE;
 
-    /** When the winner heard that it had won, and until when the database has promised its lease. */
+    /**
+     * The time at which a winner learned that it had won, and the time until which the database guarantees its lease.
+     */
     private static final class Term {
         long wonNanos;
         long promisedNanos;
@@ -109,7 +111,7 @@ final class LeasesWorkload implements Application {
     @Override
     public void healed() {
         goal = terms.size() + 2;
-        // Each process claims about 16 times per second.
+        // Limit the remaining claims. Each process makes about 16 claims per second.
         claimsLeft = 500;
     }
 
@@ -118,7 +120,7 @@ final class LeasesWorkload implements Application {
         return terms.size() >= goal || claimsLeft <= 0;
     }
 
-    /** The first violation, at the end of the run. */
+    /** Returns the first violation. Must be called at the end of the run. */
     Optional<String> violation() {
         terms.forEach((revision, term) -> Optional.ofNullable(terms.lowerEntry(revision))
                 .map(before -> before.getValue().promisedNanos - term.wonNanos)

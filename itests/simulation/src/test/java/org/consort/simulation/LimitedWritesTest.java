@@ -9,7 +9,7 @@ import org.consort.Group;
 import org.consort.host.base.wire.FrameKind;
 import org.junit.jupiter.api.Test;
 
-/** What a member shows while a sponsor limits its writes. */
+/** Tests the status that a member reports while a sponsor throttles its writes. */
 class LimitedWritesTest extends Scenarios {
 
     @Test

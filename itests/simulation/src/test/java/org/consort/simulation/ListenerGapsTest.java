@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A listener gets every message, or learns of the gap before the next one, whatever happens to its node. */
+/**
+ * Tests that a listener either receives every message or is notified of a gap before the next message, whatever happens
+ * to its node.
+ */
 class ListenerGapsTest {
 
     @ParameterizedTest

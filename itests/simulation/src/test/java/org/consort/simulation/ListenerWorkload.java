@@ -13,8 +13,8 @@ import org.consort.Message;
 import org.consort.testkit.sim.Application;
 
 /**
- * Every process submits messages and listens. The checker demands that all listeners get the same message before any
- * given message, unless a listener was told of a gap in between.
+ * Every process submits messages and listens for them. The checker requires that each message has the same predecessor
+ * at all listeners, unless a listener was notified of a gap in between.
  */
 final class ListenerWorkload implements Application {
 
@@ -29,7 +29,11 @@ final class ListenerWorkload implements Application {
     private long submitted;
     private boolean isHealed;
 
-    /** @param flaw comes between each group and its listener */
+    /**
+     * Creates the workload.
+     *
+     * @param flaw wraps each listener, so that a test can plant a bug between the group and the listener
+     */
     ListenerWorkload(UnaryOperator<GroupListener> flaw) {
         this.flaw = flaw;
     }
@@ -65,7 +69,7 @@ final class ListenerWorkload implements Application {
     private final class Checker implements GroupListener {
         private final String node;
 
-        /** Empty after a gap. */
+        /** The previous message that this listener received; empty after a gap. */
         private Optional<String> previous = Optional.of(BEGINNING);
 
         Checker(String node) {

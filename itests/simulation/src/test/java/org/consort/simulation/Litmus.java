@@ -4,57 +4,58 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * A small program of several threads over a few variables that hold 0 at first, and what is checked when it is over
- * (Alglave, Maranget, Tautschnig 2014 for the names).
+ * A litmus test for a memory model: a small multi-threaded program over a few variables that are initially 0, with a
+ * check of its result. The names follow Alglave, Maranget and Tautschnig 2014.
  *
- * @param name for people
- * @param mode of its reads and writes
+ * @param name the human-readable name
+ * @param mode the access mode of the program's reads and writes
  * @param threads the steps of each thread
- * @param anomaly what is looked for among what they read
- * @param permitted whether the anomaly is allowed: if it is, it has to be seen; if not, it must not be
+ * @param anomaly tests the values that the threads have read for the anomaly
+ * @param permitted true if the anomaly is allowed, in which case it must be observed; otherwise it must never be
+ *     observed
  */
 record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]> anomaly, boolean permitted) {
 
-    /** Variables; in different lines of a region. */
+    /** The variables, which are placed in different lines of a region. */
     static final int X = 0;
 
     static final int Y = 1;
 
-    /** How a program reads and writes. */
+    /** The access mode of a program's reads and writes. */
     enum Mode {
         PLAIN,
         ORDERED,
         VOLATILE
     }
 
-    /** The next step of a thread. */
+    /** One step of a thread. */
     sealed interface Step {}
 
-    /** Writes. In plain mode it releases too, but later. */
+    /** Writes a value. In plain mode, the write is published only by a later release. */
     record Write(int variable, long value) implements Step {}
 
     /** Reads into a register. */
     record Read(int variable, int register) implements Step {}
 
-    /** Writes one more than a register, in the mode of the program, and waits for it. */
+    /** Writes the value of a register plus one, in the program's mode, and waits for the acknowledgement. */
     record Increment(int variable, int register) implements Step {}
 
-    /** Adds one atomically, and waits for it. */
+    /** Adds one atomically, and waits for the acknowledgement. */
     record Add(int variable) implements Step {}
 
-    /** Publishes what was written plainly. */
+    /** Publishes the thread's plain writes. */
     record Release() implements Step {}
 
-    /** Waits until its writes are acknowledged, and signals that. */
+    /** Waits until the thread's writes are acknowledged, and then sends a signal. */
     record Signal() implements Step {}
 
     /** Waits for this many signals. */
     record Await(int count) implements Step {}
 
-    /** Reads what is there now, whatever the mode. */
+    /** Reads the latest value with a volatile read, regardless of the program's mode. */
     record Final(int variable, int register) implements Step {}
 
-    /** All programs. */
+    /** Returns all programs, in all modes. */
     static List<Litmus> all() {
         return java.util.Arrays.stream(Mode.values())
                 .flatMap(mode -> List.of(
@@ -72,7 +73,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 .toList();
     }
 
-    /** Both write, and miss the other's write. */
+    /** The anomaly: both threads write, and neither sees the other thread's write. */
     private static Litmus storeBuffering(Mode mode) {
         return new Litmus(
                 "store buffering",
@@ -84,7 +85,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 mode == Mode.PLAIN);
     }
 
-    /** The flag is seen, but the data that it guards is not. */
+    /** The anomaly: a reader sees the flag, but not the data that the flag guards. */
     private static Litmus messagePassing(Mode mode) {
         return new Litmus(
                 "message passing",
@@ -96,7 +97,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 false);
     }
 
-    /** The same with one release for both. */
+    /** Like message passing, but the flag and the data are published by a single release. */
     private static Litmus oneEntry(Mode mode) {
         return new Litmus(
                 "one entry",
@@ -109,7 +110,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 false);
     }
 
-    /** Two readers see two writes in different orders. */
+    /** The anomaly: two readers see two writes in different orders. */
     private static Litmus independentReads(Mode mode) {
         return new Litmus(
                 "independent reads of independent writes",
@@ -123,7 +124,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 false);
     }
 
-    /** An older value after a newer one. */
+    /** The anomaly: a reader sees an older value after a newer value. */
     private static Litmus coherence(Mode mode) {
         return new Litmus(
                 "coherence",
@@ -136,7 +137,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 false);
     }
 
-    /** Both see what the other writes after its read. */
+    /** The anomaly: each thread reads the value that the other thread writes only after its own read. */
     private static Litmus loadBuffering(Mode mode) {
         return new Litmus(
                 "load buffering",
@@ -148,7 +149,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 false);
     }
 
-    /** What was written after another write was seen is seen, and that one is not. */
+    /** The anomaly: a reader sees a write, but not the earlier write that its author had already seen. */
     private static Litmus causality(Mode mode) {
         return new Litmus(
                 "write to read causality",
@@ -161,7 +162,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 false);
     }
 
-    /** An acknowledged write is not seen yet. */
+    /** The anomaly: a reader does not see a write that has already been acknowledged. */
     private static Litmus stale(Mode mode) {
         return new Litmus(
                 "stale read",
@@ -174,7 +175,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
                 mode != Mode.VOLATILE);
     }
 
-    /** Two increments make one. */
+    /** The anomaly: two increments raise the variable by only one. */
     private static Litmus lostUpdate(Mode mode) {
         return new Litmus(
                 "lost update",

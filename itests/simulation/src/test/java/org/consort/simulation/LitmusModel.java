@@ -12,7 +12,9 @@ import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
 import org.consort.testkit.sim.SeededRandom;
 
-/** The shared memory, on which the nodes run one litmus program after the other, each on separate variables. */
+/**
+ * Wraps the shared memory model so that the nodes run one litmus program after the other, each on its own variables.
+ */
 final class LitmusModel extends WrappedFactory {
 
     static final String REGION = "litmus";
@@ -41,10 +43,10 @@ final class LitmusModel extends WrappedFactory {
     private boolean spoiled;
 
     /**
-     * Begins with a random program.
+     * Creates a model that starts with a random program.
      *
-     * @param rounds counts how often each program came to its end
-     * @param seen counts how often its anomaly was seen
+     * @param rounds counts how often each program ran to completion
+     * @param seen counts how often each program's anomaly was observed
      */
     LitmusModel(long seed, MemoryFlaw flaw, Map<String, Integer> rounds, Map<String, Integer> seen) {
         super(new MemoryFactory());
@@ -59,7 +61,7 @@ final class LitmusModel extends WrappedFactory {
         return litmus.name() + ", " + litmus.mode();
     }
 
-    /** The current program. */
+    /** Returns the current program. */
     Litmus program() {
         return programs.get((first + round) % programs.size());
     }
@@ -68,7 +70,7 @@ final class LitmusModel extends WrappedFactory {
         return round;
     }
 
-    /** Whether there is room for another round. */
+    /** Returns true if the region has no room for another round. */
     boolean isOver() {
         return (round + 1L) * ROUND_BYTES > SIZE;
     }
@@ -93,7 +95,7 @@ final class LitmusModel extends WrappedFactory {
         return signals;
     }
 
-    /** Discards this round: a request was not answered as it had to be. */
+    /** Discards the result of this round, for example because one of its requests failed. */
     void discardRound(int ofRound) {
         spoiled |= ofRound == round;
     }
@@ -114,7 +116,7 @@ final class LitmusModel extends WrappedFactory {
         }
     }
 
-    /** Counts a prompt of any thread; a round that does not end is given up. */
+    /** Counts a scheduling turn of any thread. A round that takes too many turns is abandoned. */
     void prompted() {
         if (++prompts > MAX_PROMPTS * THREADS) {
             next();
@@ -146,14 +148,14 @@ final class LitmusModel extends WrappedFactory {
                                 flaw.entryMutator())));
     }
 
-    /** The thread of a node. A node that is started again takes the place of the one before. */
+    /** Returns the litmus thread of a node. A restarted node takes over the role of its predecessor. */
     private LitmusThread thread(Group group) {
         return threads.computeIfAbsent(
                 group,
                 g -> new LitmusThread(this, random.split(), g.self().name().charAt(0) - 'a'));
     }
 
-    /** For tests: what was seen of each program. */
+    /** Returns a map with a counter for each program, initially 0. */
     static Map<String, Integer> counts() {
         Map<String, Integer> counts = new TreeMap<>();
         Litmus.all().forEach(litmus -> counts.put(key(litmus), 0));

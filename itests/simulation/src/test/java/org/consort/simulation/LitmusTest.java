@@ -10,10 +10,13 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What the documents of the shared memory permit is seen, and what they forbid is not. */
+/**
+ * Tests that the anomalies that the shared memory's documentation permits do occur, and that the forbidden anomalies do
+ * not.
+ */
 class LitmusTest {
 
-    /** Some permitted results are too rare for fewer seeds. */
+    /** The number of seeds. Some permitted results are too rare to be observed with fewer seeds. */
     private static final long SEEDS = Seeds.scaled(40, 40);
 
     @Test

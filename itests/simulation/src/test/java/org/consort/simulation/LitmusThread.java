@@ -11,10 +11,13 @@ import org.consort.memory.Region;
 import org.consort.memory.Session;
 import org.consort.testkit.sim.SeededRandom;
 
-/** One thread of a litmus program: takes its next step when it is prompted, or at random waits for another prompt. */
+/** One thread of a litmus program. On each turn, it either takes its next step or, at random, skips the turn. */
 final class LitmusThread {
 
-    /** Threads of the same pace would always meet at the same point. */
+    /**
+     * The possible probabilities of skipping a turn. Threads with the same pace would always interleave in the same
+     * way.
+     */
     private static final List<Double> LAZINESS = List.of(0.0, 0.3, 0.8, 0.9);
 
     private final LitmusModel model;
@@ -27,7 +30,12 @@ final class LitmusThread {
     private int step;
     private double laziness;
 
-    /** @param number of this thread in the program; a thread beyond the program's last one does nothing */
+    /**
+     * Creates a thread.
+     *
+     * @param number the index of this thread in the program; a thread whose index is beyond the program's last thread
+     *     does nothing
+     */
     LitmusThread(LitmusModel model, SeededRandom random, int number) {
         this.model = model;
         this.random = random;
@@ -41,7 +49,7 @@ final class LitmusThread {
         }
         if (session.isEmpty()) {
             session = Optional.of(Session.on(memory));
-            // A thread before this one, in a process that died, may have taken steps of this round already.
+            // This thread's predecessor, in a process that has died, may already have taken steps in this round.
             model.discardRound(model.round());
         }
         model.prompted();

@@ -15,9 +15,9 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.VirtualClock;
 
 /**
- * Applications that take turns with one lock, and the rule <em>Exclusive</em>: it never has two holders, and its
- * fencing tokens rise. As with {@code DistributedLock}, a holder relies on it for three quarters of the suspicion
- * timeout after it has asked for a read point that it got.
+ * Simulated applications that take turns holding one lock. Checks the rule <em>Exclusive</em>: the lock never has two
+ * holders, and its fencing tokens increase. As with {@code DistributedLock}, a holder relies on the lock for three
+ * quarters of the suspicion timeout, counted from the start of its last successful request for a read point.
  */
 final class LockClients {
 
@@ -32,7 +32,7 @@ final class LockClients {
         this.clock = clock;
     }
 
-    /** Lets each application act, and checks the rule. Returns the holder. */
+    /** Lets each application act, and checks the rule. Returns the name of the current holder. */
     Optional<String> step(List<SimMachine> machines) {
         List<Client> holders = machines.stream()
                 .flatMap(machine -> machine.group().stream().map(group -> step(machine, group)))

@@ -6,7 +6,7 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachine;
 import org.consort.testkit.sim.SeededRandom;
 
-/** A machine that misses some of the messages outside the log. */
+/** Wraps a state machine and randomly drops some of the unordered messages, which are not part of the log. */
 final class LossyMachine extends ForwardingMachine {
 
     private final SeededRandom random;

@@ -10,10 +10,13 @@ import org.consort.Group;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many nodes that start at once. */
+/** Tests many nodes that start at the same time. */
 class MassJoinTest extends Scenarios {
 
-    /** A node asks one seed after the other, which here takes longer than it waits for a silent one. */
+    /**
+     * A node queries the seeds one after the other. Here, querying all seeds takes longer than the timeout for a silent
+     * seed.
+     */
     @Test
     @Tag("full")
     void many_seeds_with_high_latency_form_one_group() {

@@ -17,7 +17,7 @@ import org.consort.Statistics;
 import org.consort.View;
 import org.junit.jupiter.api.Test;
 
-/** What one member knows about all members. */
+/** Tests the statistics that each member keeps about all members. */
 class MemberStatisticsTest extends Scenarios {
 
     @Test

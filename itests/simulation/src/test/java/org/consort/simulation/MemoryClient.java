@@ -23,7 +23,10 @@ import org.consort.testkit.check.MemoryOrder.Operation;
 import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Reads and writes a shared memory in all modes; records what it saw and the answers that it got. */
+/**
+ * A client that reads and writes the shared memory in all modes, and records the values that it observes and the
+ * outcomes of its requests.
+ */
 final class MemoryClient {
 
     private static final String ONE = "one";
@@ -31,7 +34,10 @@ final class MemoryClient {
     private static final long SIZE = 200_000;
     private static final String BARRIER = "barrier";
 
-    /** Cells of both regions: side by side, in different lines, in different chunks. */
+    /**
+     * The cells that the client uses in both regions. Some are adjacent, some are in different lines, and some are in
+     * different chunks.
+     */
     private static final List<String> CELLS = List.of(ONE + 0, ONE + 8, ONE + 64, ONE + 100_000, TWO + 0, TWO + 72);
 
     private static final String COUNTER = ONE + 128;
@@ -52,7 +58,7 @@ final class MemoryClient {
         this.notes = new AcknowledgedWrites(shared, name);
     }
 
-    /** What it watches, once it does. */
+    /** Returns the client's watch, or empty until the client has started to watch. */
     Optional<RegionWatch> watch() {
         return watch;
     }
@@ -212,7 +218,7 @@ final class MemoryClient {
         return Long.parseLong(cell.substring(3));
     }
 
-    /** Planted flaw: what was published counts as applied at once. */
+    /** Plants a bug: released writes are marked as applied immediately, while they are still in flight. */
     private static Memory forgetful(Memory memory) {
         return (Memory) Proxy.newProxyInstance(
                 MemoryClient.class.getClassLoader(),

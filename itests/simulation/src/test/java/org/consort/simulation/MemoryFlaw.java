@@ -8,23 +8,23 @@ import java.util.function.Function;
 import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 
-/** Flaws that are planted in a shared memory. */
+/** Bugs that tests plant in the shared memory to verify that the checkers detect them. */
 enum MemoryFlaw {
     /** No flaw. */
     NONE,
-    /** Volatile reads return what this member happens to have. */
+    /** Volatile reads return the member's local state, which may be stale. */
     READS_WHAT_IT_HAS,
-    /** A conditional exchange is done whatever the condition says. */
+    /** A compare-and-exchange writes its value even if the expected value does not match. */
     IGNORES_EXPECTATIONS,
-    /** The second of an entry's runs of bytes is written when the next entry is. */
+    /** If an entry writes two byte ranges, the second range is applied only together with the next entry. */
     TEARS_ENTRIES,
-    /** Occasionally, others' entries change places. */
+    /** Entries from other members are occasionally applied in swapped order. */
     SWAPS_ENTRIES,
-    /** A session does not see its writes while they are in flight. */
+    /** A session does not see its own writes while they are in flight. */
     FORGETS_OWN_WRITES,
-    /** A barrier opens before the last has come. */
+    /** A barrier opens before the last party has arrived. */
     OPENS_EARLY,
-    /** A watch continues from what a new incarnation begins with. */
+    /** After a state transfer, a watch resumes at the restored position and silently skips the events in between. */
     FORGETS_WATCHES;
 
     private static final byte WRITE = 1;
@@ -35,7 +35,9 @@ enum MemoryFlaw {
     private static final int RUN = 12;
     private static final int ATOMIC = 34;
 
-    /** The entries as a flawed machine takes them, one after the other. */
+    /**
+     * Returns a stateful function that maps each entry to the entries that the flawed state machine applies instead.
+     */
     Function<Entry, List<Entry>> entryMutator() {
         List<Entry> late = new ArrayList<>();
         return switch (this) {
@@ -64,7 +66,7 @@ enum MemoryFlaw {
                 : entry;
     }
 
-    /** Nothing but an atomic operation. */
+    /** Returns true if the entry contains only an atomic operation and no plain writes. */
     private static boolean isAlone(ByteBuffer bytes) {
         return bytes.getInt(FIRST_GROUP) == 0;
     }
@@ -95,7 +97,7 @@ enum MemoryFlaw {
         int first = RUN + bytes.getInt(FIRST_RUN + 8);
         int second = RUN + bytes.getInt(FIRST_RUN + first + 8);
         if (FIRST_RUN + first + second + 1 < bytes.limit()) {
-            // With an atomic operation behind it, which must not be done twice.
+            // Do not split an entry that ends with an atomic operation, because that operation would be executed twice.
             now.add(entry);
             return now;
         }
@@ -104,7 +106,7 @@ enum MemoryFlaw {
         return now;
     }
 
-    /** The entry without some of it. */
+    /** Returns a copy of the entry's bytes without the given range, which holds one of its two writes. */
     private static ByteBuffer part(ByteBuffer bytes, int at, int count) {
         return ByteBuffer.allocate(bytes.limit() - count)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -120,7 +122,7 @@ enum MemoryFlaw {
             late.add(FlawedEntry.of(entry, copy(entry), false));
             return List.of();
         }
-        // The answer is that of the last.
+        // The result of the last entry in the list is returned, so a delayed entry must not follow a local entry.
         List<Entry> now = new ArrayList<>();
         now.add(entry);
         if (!late.isEmpty() && !entry.isLocal()) {
@@ -130,7 +132,7 @@ enum MemoryFlaw {
         return now;
     }
 
-    /** The context as the flawed machine uses it. */
+    /** Returns the context, wrapped so that the state machine exhibits this flaw. */
     StateMachineContext inject(StateMachineContext context) {
         return this == READS_WHAT_IT_HAS ? ForwardingContext.withStaleReads(context, 0) : context;
     }

@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Shared memory, while members crash, pause, join, are cut off, change their stack and update the model. Planted flaws
- * are caught.
+ * Tests the shared memory while members crash, pause, join, are partitioned, change their stack and update the model.
+ * Also verifies that the checkers detect planted bugs.
  */
 class MemoryTest {
 

@@ -21,8 +21,8 @@ import org.consort.testkit.check.WatchCompleteness;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * The shared memory with a client at each node, which does something occasionally, through all incarnations and
- * versions of the model.
+ * Wraps the shared memory model and adds a client at each node. The client acts at regular intervals, across all
+ * incarnations and all versions of the model.
  */
 final class MemoryWorkload extends WrappedFactory {
 
@@ -52,7 +52,7 @@ final class MemoryWorkload extends WrappedFactory {
         return ++clock;
     }
 
-    /** A value that is written only once. */
+    /** Returns a unique value, so that each value is written only once. */
     long value() {
         return ++values;
     }
@@ -77,7 +77,7 @@ final class MemoryWorkload extends WrappedFactory {
         return passages.size();
     }
 
-    /** The first violation, with the name of the property. */
+    /** Returns the first violation, prefixed with the name of the violated property. */
     Optional<String> violation() {
         return wrong.stream()
                 .findFirst()

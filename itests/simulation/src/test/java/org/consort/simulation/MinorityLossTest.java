@@ -9,8 +9,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * If a minority of the members dies, nothing is lost, and the others continue: while a partition heals, while others
- * still receive the group's state, or at any other time.
+ * Tests that nothing is lost and the other members continue if a minority of the members dies. The failures may occur
+ * while a partition heals, during a state transfer, or at any other time.
  */
 class MinorityLossTest {
 
@@ -30,10 +30,11 @@ class MinorityLossTest {
     }
 
     /**
-     * A node whose clock was set back and whose disk was full used the incarnation of a dead member again (317). The
-     * bootstrap node alone had a vote (95). A member that had two views to commit gave a vote only to the joiner of the
-     * second (153). Suspected members that were heard again kept no votes (801). After an outage, the first members
-     * with links took the votes of the others (538). Joiners gave up when their sponsor died, and counted as dead
+     * These seeds exposed the following bugs, identified by the seed's last digits. A node whose clock was set back and
+     * whose disk was full reused the incarnation of a dead member (317). Only the bootstrap node had a vote (95). A
+     * member that had two views to commit gave a vote only to the joiner of the second view (153). Suspected members
+     * that became reachable again did not keep their votes (801). After an outage, the first members with working links
+     * took away the votes of the other members (538). Joiners gave up when their sponsor died, and counted as dead
      * voters (633).
      */
     @ParameterizedTest
@@ -42,7 +43,10 @@ class MinorityLossTest {
         QuorumRuns.MINORITY_LOSS.pass(seed);
     }
 
-    /** A coordinator that did not hear enough others dropped its own report, and waited for it forever. */
+    /**
+     * Regression test: a coordinator that could not reach enough other members dropped its own report, and then waited
+     * for that report forever.
+     */
     @ParameterizedTest
     @ValueSource(longs = 1_755_793_305_856_626L)
     void seeds_that_failed_in_the_past_on_the_ring_pass(long seed) {
@@ -58,15 +62,18 @@ class MinorityLossTest {
         Seeds.fresh("quorum DURABLE_MINORITY_LOSS", count).forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }
 
-    /** A former kind of file had filled the disk, so the node returned without its last view. */
+    /**
+     * Regression test: a kind of file that is no longer used had filled the disk, so the node restarted without its
+     * last view.
+     */
     @Test
     void seed_that_failed_in_the_past_in_an_adverse_environment_passes() {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
     }
 
     /**
-     * A refused connection proved a death (1). The ring counted members that it then left out (4). A restarted node
-     * ignored its last view (24).
+     * These seeds detect earlier bugs. A refused connection was taken as proof of a crash (1). The ring counted members
+     * that it then left out (4). A restarted node ignored its last view (24).
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 4, 24})
@@ -74,7 +81,10 @@ class MinorityLossTest {
         RingRuns.ADVERSE.pass(seed);
     }
 
-    /** Two members were excluded one after the other, and the rest died. Each of the two waited for the other. */
+    /**
+     * Regression test: two members were excluded one after the other, and the remaining members died. Each of the two
+     * excluded members then waited for the other.
+     */
     @Test
     void excluded_members_in_different_views_continue_together() {
         QuorumRuns.ADVERSE.pass(1_841_386_388_729_113L);

@@ -15,12 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node of a durable group is ready only if another voter may stop. Even seeds have a static policy. */
+/**
+ * Tests that a node of a durable group reports ready only when it is safe to stop another voter. Even random seeds use
+ * the static policy.
+ */
 class MissingVotersTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final long FOREVER = 3_600_000;
 
-    /** Checks the status of a node while the voter c is missing, although a member has its name. */
+    /** Checks that a node's status reports the voter c as missing, although the view has a member named c. */
     private static DurableScenario missesC(DurableScenario scenario, String node) {
         return scenario.check(node, process -> {
             Group.Status status = process.group().status();
@@ -97,7 +100,7 @@ class MissingVotersTest {
                 .run();
     }
 
-    /** The scenario also compacts its logs all the time. */
+    /** The scenario also compacts its logs continuously. */
     @Test
     void stack_change_with_healthy_disks_reports_no_missing_voter() {
         List<String> warnings = new ArrayList<>();

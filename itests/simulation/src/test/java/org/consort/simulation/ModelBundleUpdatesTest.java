@@ -218,7 +218,7 @@ class ModelBundleUpdatesTest extends Scenarios {
             ConsortNode.reconcileModules(group);
         });
         cluster.run(20_000);
-        // As after a change of any other bundle.
+        // Reconcile the modules again, as the container does after any other bundle changes.
         cluster.groups.values().forEach(ConsortNode::reconcileModules);
         cluster.run(20_000);
         cluster.groups.keySet().forEach(name -> assertTrue(take(name)));

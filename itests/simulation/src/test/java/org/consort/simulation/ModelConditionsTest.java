@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A model raises and clears conditions. */
+/** Tests the status conditions that a model raises and clears. */
 class ModelConditionsTest extends Scenarios {
 
     private static final Condition FAILED = new Condition(Kind.MODEL_FAILED, "the part has failed");

@@ -27,10 +27,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A model that throws ends its member, even with the exception for which a frame is only dropped. */
+/**
+ * Tests that a member stops when one of its models throws. This also applies to {@code MalformedException}, which
+ * elsewhere only causes a frame to be dropped.
+ */
 class ModelFailureTest extends Scenarios {
 
-    /** The executor that writes the state of this model to a rescue file. */
+    /** The name of the executor that writes the state of the model "late" to a rescue file. */
     private static final String RESCUE_OF_LATE = "rescue-" + AddedModelTest.LATE.name();
 
     @ParameterizedTest
@@ -144,7 +147,7 @@ class ModelFailureTest extends Scenarios {
         return ((HistoryModel.NodeModel) cluster.group(node).get(Object.class)).now();
     }
 
-    /** Nothing can be written to the data directory until the result is closed. */
+    /** Makes the node's data directory unwritable until the returned object is closed. */
     private Closeable breakDisk(String node) throws IOException {
         Path data = Files.createDirectories(cluster.machine(node).dataDirectory());
         Path away = Files.move(data, data.resolveSibling("away"));
@@ -155,7 +158,10 @@ class ModelFailureTest extends Scenarios {
         };
     }
 
-    /** The disk fails while the first model writes its state. The model ignores that, and the disk works again. */
+    /**
+     * Makes the disk fail while the first model writes its state. The model ignores the exception, and the disk then
+     * works again.
+     */
     private void cutShortAt(String node) {
         cluster.history(node).prefix = out -> {
             Closeable fault = breakDisk(node);
@@ -172,7 +178,8 @@ class ModelFailureTest extends Scenarios {
         CompletableFuture<?> row = late("a").add("late row");
         cluster.await("the row", row::isDone);
         assertTrue(cluster.uninstall("a", AddedModelTest.LATE));
-        // The update's copy of the state ends with the member, and a new thread may start later than that.
+        // Delay the rescue thread. The update's copy of the state is discarded when the member stops, and a new thread
+        // may start after that.
         cluster.jvm("a").hold(RESCUE_OF_LATE);
 
         cluster.history("a").add("boom");
@@ -326,7 +333,7 @@ class ModelFailureTest extends Scenarios {
         assertEquals(1, backupsOf("a").size());
     }
 
-    /** Under last-survivor, c is cut off from a and b, and continues alone. */
+    /** Partitions c from a and b under the last-survivor policy, so that c continues alone. */
     private void split() {
         useLastSurvivorPolicy();
         cluster.startAll("a", "b", "c");
@@ -433,7 +440,7 @@ class ModelFailureTest extends Scenarios {
     void transient_disk_failure_does_not_produce_a_rescue_file_that_omits_an_intact_model() {
         cluster.startAll("a");
         cluster.history("a").prefix = out -> {
-            // The interrupt fails the write to the spool's file. Afterwards, the disk works again.
+            // The interrupt makes the write to the spool file fail. Afterwards, the disk works again.
             Thread.currentThread().interrupt();
             try {
                 out.write(new byte[9 << 20]);
@@ -455,7 +462,8 @@ class ModelFailureTest extends Scenarios {
     }
 
     private void restoreFrom(String node, String extension) throws IOException {
-        // A member of a quorum is blocked instead, if the others end before they have acknowledged the entry.
+        // Wait for "not active" instead of "left". In the quorum protocol, a member is blocked if the other members
+        // stop before they have acknowledged the entry.
         cluster.await(
                 "no active member",
                 () -> cluster.groups.values().stream().noneMatch(group -> group.state() == Group.State.ACTIVE));

@@ -25,7 +25,7 @@ final class ModelSchedules {
 
     private ModelSchedules() {}
 
-    /** Runs a model on whole nodes that begin with the ring. */
+    /** Runs a model on simulated nodes that start with the ring protocol. */
     static SimResult run(ModelFactory model, Schedule schedule) {
         return ClusterSim.runOnce(
                 new ClusterSim.Plan(
@@ -37,12 +37,12 @@ final class ModelSchedules {
                 Trace.none());
     }
 
-    /** A schedule with load, and without faults. */
+    /** Returns a schedule with load and without faults. */
     static Schedule quiet(long seed, long millis, long gapMicros) {
         return Schedule.quiet(seed, MEMBERS).load(new Schedule.Load(millis, gapMicros, 100, 0.8));
     }
 
-    /** Up to six faults within this time. The first {@code spared} members are never the victim. */
+    /** Returns up to six random faults within this time. The first {@code spared} members are never affected. */
     static Schedule.Timed[] faults(long seed, long millis, int spared) {
         SeededRandom random = new SeededRandom(seed);
         List<Schedule.Timed> faults = new ArrayList<>();

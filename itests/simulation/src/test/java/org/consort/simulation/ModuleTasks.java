@@ -15,14 +15,14 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.SimMachine.Module;
 
 /**
- * The operator of an {@link OperatorRun} starts and stops two versions of every module in random order, and asks for
- * other stacks meanwhile. Then the operator installs only the modules that the group needs. Besides the usual rules,
- * two more are checked. <em>Highest</em>: every node uses the highest version. <em>Released</em>: no bundle is called
- * after it has stopped.
+ * The operator of an {@link OperatorRun} starts and stops two versions of every module in random order, and requests
+ * stack changes in the meantime. Then the operator installs only the modules that the group needs. Besides the usual
+ * rules, two more are checked. <em>Highest</em>: every node uses the highest version. <em>Released</em>: no bundle is
+ * called after it has stopped.
  */
 final class ModuleTasks {
 
-    /** The longest pause exceeds {@code replace.limit.ms} at half of the nodes. */
+    /** The pauses between two steps. The longest pause exceeds {@code replace.limit.ms} at half of the nodes. */
     private static final List<Long> PAUSES_MILLIS = List.of(0L, 0L, 1L, 20L, 20L, 300L, 300L, 300L, 2_500L);
 
     private final OperatorRun run;
@@ -31,7 +31,7 @@ final class ModuleTasks {
     private final List<SimMachine> roster;
     private final List<CompletableFuture<Void>> commands = new ArrayList<>();
 
-    /** For each request to change the stack: whether it is over. */
+    /** One check for each stack change request, which returns true once that request has finished. */
     private final List<BooleanSupplier> requests = new ArrayList<>();
 
     ModuleTasks(OperatorRun run, OperatorRules rules, SeededRandom random, List<SimMachine> roster) {
@@ -41,9 +41,14 @@ final class ModuleTasks {
         this.roster = roster;
     }
 
-    /** @param stacks those that the operator may ask for */
+    /**
+     * Starts and stops module versions at random, and requests stack changes in between.
+     *
+     * @param stacks the stacks that the operator may request
+     */
     void shuffle(List<ProtocolStack> stacks) {
-        // Most changes are for one module or one node, so that both versions are sometimes missing.
+        // Most changes affect the same module or the same node, so that both versions of a module are sometimes
+        // missing.
         SimMachine usualMachine = random.pick(roster);
         Module usualModule = anyModule();
         for (long steps = random.between(4, 24); steps > 0; steps--) {
@@ -78,12 +83,13 @@ final class ModuleTasks {
         int version = (int) random.between(1, 2);
         boolean stops = machine.versions(module).contains(version);
         run.tell(machine.name() + (stops ? " stops " : " starts ") + module.name() + " " + version);
-        // Like an earlier outage, this change may cause refusals for some seconds before a condition explains them.
+        // Reset the rule Honest, as after an outage. This change may cause refusals for a few seconds before a status
+        // condition explains them.
         rules.healed();
         commands.add(stops ? machine.uninstall(module, version) : machine.install(module, version));
     }
 
-    /** Installs some version of each module that the group needs, where it is missing. */
+    /** Installs a random version of each module that the group needs, on the nodes that lack the module. */
     void installNeeded() {
         for (Module module : modules()) {
             for (SimMachine machine : roster) {
@@ -100,7 +106,10 @@ final class ModuleTasks {
         return requests.stream().allMatch(BooleanSupplier::getAsBoolean);
     }
 
-    /** If no node is a member, only a log or a retained state may know the protocol. The status then names it. */
+    /**
+     * Returns true if the group needs this module. If no node is a member, the protocol may be recorded only in a log
+     * or a retained state, and the node's status then names it.
+     */
     private boolean isNeeded(Module module) {
         List<Group> groups =
                 roster.stream().flatMap(each -> each.group().stream()).toList();
@@ -113,7 +122,7 @@ final class ModuleTasks {
                                 .anyMatch(group -> group.stateDetail().contains("protocol '" + module.name() + "'")));
     }
 
-    /** Checks a group that has healed. */
+    /** Checks the rules Highest and Released, after the group has healed. */
     void check(ProtocolStack stack) {
         commands.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
         for (SimMachine machine : roster) {

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A node uses the modules that are installed now, in whatever order they have come and gone. */
+/**
+ * Tests that a node uses the modules that are currently installed, regardless of the order in which they were installed
+ * and uninstalled.
+ */
 class ModuleVersionsTest {
 
     private static final Module DATABASE = new Module(Part.MODEL, "database");
@@ -121,7 +124,10 @@ class ModuleVersionsTest {
         await(() -> group(a).state() == Group.State.ACTIVE);
     }
 
-    /** The node used to enter the durable epoch without a snapshot. If it then had to rejoin, it had no state. */
+    /**
+     * Regression test: the node used to enter the durable epoch without a snapshot. If it then had to rejoin, it had no
+     * state.
+     */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 4, 8, 100})
     void group_keeps_serving_if_a_model_is_uninstalled_during_a_change_to_a_durable_stack(int offsetTenthsOfMillis) {
@@ -131,7 +137,7 @@ class ModuleVersionsTest {
         a.execute(() -> group(a).admin().changeStack(DURABLE));
         pass(2_000);
 
-        // This fails in a durable epoch whose second voter has no log.
+        // This write would fail in a durable epoch whose second voter has no log.
         ask(a, group -> group.get(Database.class).create("later"));
     }
 

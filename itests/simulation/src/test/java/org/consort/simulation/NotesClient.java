@@ -17,11 +17,15 @@ import org.consort.testkit.check.CallsExactlyOnce.Told;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Replicates services at a node, removes them and brings them back, and calls them; records the answers that it gets.
+ * A client at one node that registers, unregisters and re-registers replicas of the services, and calls the services.
+ * It records the results for the checker.
  */
 final class NotesClient {
 
-    /** The services. The last one saves its whole state each time, and is replicated like the others. */
+    /**
+     * The names of the services. The service "whole" uses hot standby too, but saves its whole state each time instead
+     * of only the changes.
+     */
     static final List<String> SERVICES = List.of("active", "hot-standby", "whole");
 
     private final NotesWorkload workload;
@@ -91,7 +95,10 @@ final class NotesClient {
         });
     }
 
-    /** Reads all notes; the last time here, compares them with this node's own object, too. */
+    /**
+     * Reads all notes. On this node's final read, {@code last} is present, and the notes are also compared with this
+     * node's own replica.
+     */
     void read(String service, Optional<MemberId> last) {
         long called = workload.now();
         Set<String> before = Set.copyOf(open.getOrDefault(service, Set.of()));
@@ -111,7 +118,10 @@ final class NotesClient {
         });
     }
 
-    /** Answers come in the order of the calls, so one call without an answer holds back all later answers. */
+    /**
+     * Checks that every call has been answered. Answers arrive in the order of the calls, so one unanswered call blocks
+     * all later answers.
+     */
     void checkAnswered() {
         workload.checkedForAnswers++;
         open.forEach((service, notes) ->
@@ -127,7 +137,8 @@ final class NotesClient {
     }
 
     /**
-     * Compares what this node's object has in common with the page: the object may be ahead of the log, or behind it.
+     * Compares this node's replica with the page. Only their common prefix is compared, because the replica may be
+     * ahead of the log or behind it.
      */
     private void compare(String service, Notebook.Page page) {
         NotesObject object = objects.get(service);

@@ -15,20 +15,20 @@ import org.consort.spi.replication.ReplicationContext;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.SpeculativeResult;
 
-/** Flaws that are planted in replicated services. */
+/** Bugs that tests plant in replicated services to verify that the checker detects them. */
 enum NotesFlaw {
     /** No flaw. */
     NONE,
-    /** A primary answers with a result before the log has it. */
+    /** A primary returns a result before that result is in the log. */
     TELLS_TOO_SOON,
-    /** A new primary executes again what had an outcome already. */
+    /** A new primary re-executes calls that already have an outcome. */
     REPEATS_AFTER_TAKEOVER,
-    /** A snapshot has the last checkpoint, without the calls that were queued since. */
+    /** A snapshot contains the last checkpoint, but not the calls that were queued after it. */
     FORGETS_QUEUED_CALLS,
-    /** One of the objects misses a call occasionally. */
+    /** One of the replicas occasionally skips a call. */
     SKIPS_CALLS;
 
-    /** The algorithm as the flawed member runs it. */
+    /** Returns the algorithm, wrapped so that it exhibits this flaw. */
     ReplicationAlgorithm inject(ReplicationAlgorithm algorithm) {
         boolean affected = algorithm.name().equals("active")
                 ? this == SKIPS_CALLS
@@ -126,7 +126,7 @@ enum NotesFlaw {
         }
     }
 
-    /** The snapshot as the flawed member reads it. */
+    /** Returns the snapshot, altered so that it exhibits this flaw. */
     byte[] inject(byte[] snapshot) throws IOException {
         return this == FORGETS_QUEUED_CALLS ? withoutItems(snapshot) : snapshot;
     }

@@ -11,7 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
 
-/** Keeps notes. The state has a name, which the member chooses that bootstraps the service. */
+/**
+ * Stores a list of notes. The state carries a lineage name, which is chosen by the member that bootstraps the service.
+ */
 class NotesObject implements Notebook, Replicated {
 
     String lineage;
@@ -20,9 +22,10 @@ class NotesObject implements Notebook, Replicated {
     private final String pen;
 
     /**
-     * Creates an empty one.
+     * Creates an empty notebook.
      *
-     * @param pen a mark that it writes behind each note, different from that of the others
+     * @param pen a suffix that this object appends to each note, and that differs from the suffixes of the other
+     *     replicas
      */
     NotesObject(String lineage, String pen) {
         this.lineage = lineage;
@@ -60,7 +63,7 @@ class NotesObject implements Notebook, Replicated {
         }
     }
 
-    /** Saves only what was added. */
+    /** A variant that saves incrementally, writing only the notes that were added. */
     static final class Growing extends NotesObject implements Incremental {
         private int taken;
 

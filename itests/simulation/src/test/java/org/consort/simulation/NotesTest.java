@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Replicated services, while objects come and go, and members crash, pause, join, are cut off, and change their stack.
- * Planted flaws are caught.
+ * Tests replicated services while replicas are added and removed, and while members crash, pause, join, are
+ * partitioned, and change their stack. Also verifies that the checker detects planted bugs.
  */
 class NotesTest {
 

@@ -21,14 +21,17 @@ import org.consort.testkit.check.CallsExactlyOnce;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Replicated services with a client at each node, which does something occasionally, as long as the timers of its
- * machines run.
+ * Wraps the replicated services model and adds a client at each node. The client acts at regular intervals, as long as
+ * the timers of the node's state machine run.
  */
 final class NotesWorkload extends WrappedFactory {
 
     private static final long GAP_NANOS = 8_000_000L;
 
-    /** Longer than the faults last, and than callers wait for a service without replicas. Most runs end earlier. */
+    /**
+     * The time after which every call must have been answered. It is longer than the faults last, and longer than
+     * callers wait for a service without replicas. Most runs end earlier.
+     */
     private static final long ANSWER_NANOS = 8_000_000_000L;
 
     private static final int MOST = 200;
@@ -65,7 +68,7 @@ final class NotesWorkload extends WrappedFactory {
         return checks.computeIfAbsent(service, s -> new CallsExactlyOnce());
     }
 
-    /** The first violation, with the name of the property. */
+    /** Returns the first violation, prefixed with the name of the violated property. */
     Optional<String> violation() {
         return checks.entrySet().stream()
                 .flatMap(each ->
@@ -91,7 +94,7 @@ final class NotesWorkload extends WrappedFactory {
         };
     }
 
-    /** The services' machine, whose timers also wake the client. */
+    /** Wraps the services' state machine so that its timers also drive the client. */
     private final class Driven extends ForwardingMachine {
         private final StateMachineContext context;
         private final NotesClient client;

@@ -37,13 +37,17 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.VirtualClock;
 
 /**
- * The applications of an {@link OperatorRun}, and the rules <em>Kept</em> and <em>Honest</em>. Each write creates
- * something with a new name in one of the models, and nothing is ever deleted.
+ * Simulates the applications of an {@link OperatorRun}, and checks two rules. <em>Kept</em>: acknowledged writes are
+ * not lost. <em>Honest</em>: a member that does not serve requests reports a status condition. Each write creates an
+ * item with a new name in one of the models, and nothing is ever deleted.
  */
 final class OperatorRules {
     private static final Pattern WRITE = Pattern.compile("w\\d{5}");
 
-    /** Five seconds, and two ticks in which the member can notice that. */
+    /**
+     * How long a member may fail to serve requests without reporting a condition: five seconds, plus two ticks in which
+     * to notice the problem.
+     */
     private static final long UNSERVED_NANOS = 5_100 * VirtualClock.MILLI;
 
     /** A member that has just cleared its last condition has this long to answer. */
@@ -57,15 +61,15 @@ final class OperatorRules {
         MESSAGE
     }
 
-    /** The requests of one kind since the last one that was served. */
+    /** Tracks the requests of one kind that were made since a request of that kind was last served. */
     private static final class Unserved {
         long firstNanos = Long.MAX_VALUE;
         long lastRefusedNanos = Long.MIN_VALUE;
         int open;
 
         /**
-         * Since when some request has been open. An earlier one, refused with a condition, is no proof that the member
-         * could not serve since.
+         * The time since which at least one request has been pending. An earlier request that was refused while a
+         * condition was reported does not prove that the member has been unable to serve since then.
          */
         long openNanos;
     }
@@ -88,10 +92,10 @@ final class OperatorRules {
     private final Map<SimMachine, Client> clients = new HashMap<>();
     private final Set<String> acknowledged = new TreeSet<>();
 
-    /** The writes that must be served, because nothing has happened since that excuses their loss. */
+    /** The writes that the group must still have, because no event since their acknowledgement permits their loss. */
     private final Set<String> promised = new TreeSet<>();
 
-    /** What each running process has had as a member. */
+    /** The writes that each running process has held while it was a member. */
     private final Map<SimMachine, Set<String>> held = new HashMap<>();
 
     private int writes;
@@ -105,7 +109,7 @@ final class OperatorRules {
 
     // ---- the applications
 
-    /** Writes if it is time, and checks the rule Honest. */
+    /** Submits a write if one is due, and checks the rule Honest. */
     void step(SimMachine machine, boolean isPaused) {
         Optional<Group> group = machine.group();
         if (group.isEmpty()) {
@@ -114,7 +118,7 @@ final class OperatorRules {
         Client client = clients.compute(
                 machine, (same, last) -> last != null && last.group == group.get() ? last : new Client(group.get()));
         long now = clock.nowNanos();
-        // Nobody can read the status of a paused process.
+        // Treat a paused process as reporting a condition, because its status cannot be read.
         if (isPaused || reportsProblem(client.group)) {
             client.conditionNanos = now;
         }
@@ -125,7 +129,10 @@ final class OperatorRules {
         }
     }
 
-    /** This operator trusts its disks, so it ignores the warning of overwritten entries. */
+    /**
+     * Returns true if the status has a condition. The warning about overwritten entries is ignored, because this
+     * operator trusts its disks.
+     */
     static boolean reportsProblem(Group group) {
         return group.status().conditions().stream()
                 .anyMatch(condition -> condition.kind() != Group.Condition.Kind.ENTRIES_OVERWRITTEN);
@@ -180,7 +187,10 @@ final class OperatorRules {
         return control.submit(Change.of(type, ""));
     }
 
-    /** A container that has started without a model has no service for that model, so its clients are refused. */
+    /**
+     * Returns a model's API, or throws if the model is missing. A container that has started without a model has no
+     * service for that model, so its clients are refused.
+     */
     private static <T> T model(Group group, Class<T> type) {
         if (!ConsortNode.models(group).containsKey(type)) {
             throw new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "there is no " + type.getName()).exception();
@@ -188,7 +198,7 @@ final class OperatorRules {
         return group.get(type);
     }
 
-    /** The writes in a node's models; empty while it lacks one of them. */
+    /** Returns the names of the writes in a node's models, or empty while the node lacks one of the models. */
     private static Optional<Set<String>> read(Group group) {
         try {
             Set<String> names =
@@ -208,7 +218,7 @@ final class OperatorRules {
         isWriting = now;
     }
 
-    /** Whether all requests at these machines have their outcomes. */
+    /** Returns true if all requests at these machines have completed. */
     boolean isIdle(Collection<SimMachine> machines) {
         return machines.stream()
                 .flatMap(machine -> Stream.ofNullable(clients.get(machine)))
@@ -216,9 +226,9 @@ final class OperatorRules {
                 .allMatch(unserved -> unserved.open == 0);
     }
 
-    // ---- Honest
+    // ---- the rule Honest
 
-    /** The group has healed. Earlier refusals say nothing about the next ones. */
+    /** Forgets the earlier refusals after the group has healed, so that they do not count towards the next outage. */
     void healed() {
         for (Client client : clients.values()) {
             client.unserved
@@ -239,9 +249,9 @@ final class OperatorRules {
         });
     }
 
-    // ---- Kept
+    // ---- the rule Kept
 
-    /** Notes what a member has now. */
+    /** Records the writes that a member currently holds. */
     void observe(SimMachine machine) {
         machine.group()
                 .filter(group -> group.state() == Group.State.ACTIVE || group.state() == Group.State.BLOCKED)
@@ -249,29 +259,35 @@ final class OperatorRules {
                 .ifPresent(held.computeIfAbsent(machine, same -> new TreeSet<>())::addAll);
     }
 
-    /** The process has ended. */
+    /** Forgets the writes that a process held, because the process has ended. */
     void forget(SimMachine machine) {
         held.remove(machine);
     }
 
-    /** Until the next {@link #checkKept}, only the writes that some process still has are required. */
+    /**
+     * Permits the loss of writes. Until the next {@link #checkKept}, the group must keep only the writes that some
+     * running process still holds.
+     */
     void excuseLosses() {
         promises = false;
         promised.clear();
     }
 
-    /** The writes that a backup which begins now must have. */
+    /** Returns the writes that a backup must contain if it starts now. */
     Set<String> promised() {
         return Set.copyOf(promised);
     }
 
-    /** The group starts again with these writes. */
+    /** Records that the group restarts from a backup that contains these writes. */
     void restored(Set<String> names) {
         excuseLosses();
         promised.addAll(names);
     }
 
-    /** Checks the members of a group that has healed and is idle. From then on, all that they serve is promised. */
+    /**
+     * Checks that the members of a healed, idle group have all required writes. From then on, every write that they
+     * serve must be kept.
+     */
     void checkKept(Collection<SimMachine> members) {
         Set<String> required = new TreeSet<>();
         held.values().forEach(required::addAll);

@@ -43,10 +43,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A simulated operator, who follows {@code docs/operations}. A run is a few random {@linkplain Task tasks}, and some of
- * them meet faults. After each, the group has to heal by itself, and {@link OperatorRules} checks that nothing is lost.
- * A run {@linkplain #runWithService with a service} also rolls out releases, and {@link ReleaseRules} checks their
- * results.
+ * A simulated operator who follows {@code docs/operations}. A run consists of a few random {@linkplain Task tasks},
+ * some of which are disturbed by faults. After each task, the group must heal by itself, and {@link OperatorRules}
+ * checks that nothing is lost. A run {@linkplain #runWithService with a service} also rolls out releases, and
+ * {@link ReleaseRules} checks their results.
  */
 final class OperatorRun {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRun.class);
@@ -56,10 +56,10 @@ final class OperatorRun {
     private static final int TASKS = 3;
     private static final long STEP_MILLIS = 20;
 
-    /** The rule Heals: 80 suspicion timeouts. */
+    /** The time within which the group must heal (the rule Heals): 80 suspicion timeouts. */
     private static final long HEAL_MILLIS = 20_000;
 
-    /** What people do on purpose. */
+    /** The deliberate actions of an operator. */
     enum Task {
         RESTART,
         REPLACE,
@@ -73,32 +73,35 @@ final class OperatorRun {
         BOOT_FORGOTTEN,
         BLOCK_LISTENER,
         CORRECT_PROTOCOL,
-        /** Only in a run with a service. */
+        /** Rolls out a release of the service. Used only in a run with a service. */
         RELEASE,
-        /** Only in a run with security. */
+        /** Changes the security level or the secret. Used only in a run with security. */
         SECURE,
-        /** Only on request, because it leaves other tasks without the modules that they expect. */
+        /**
+         * Starts and stops module versions at random. Used only if a test requests it, because it leaves other tasks
+         * without the modules that they expect.
+         */
         SHUFFLE_MODULES
     }
 
     private static final List<Task> GROUP_TASKS =
             List.copyOf(EnumSet.complementOf(EnumSet.of(Task.RELEASE, Task.SECURE, Task.SHUFFLE_MODULES)));
 
-    /** Where they do it. */
+    /** The machines to which a task is applied: one, all in turn, or all at once. */
     private enum Scope {
         ONE,
         IN_TURN,
         ALL_AT_ONCE
     }
 
-    /** How they replace the release that a node runs. */
+    /** The ways in which an operator replaces the release that a node runs. */
     private enum Deployment {
         IN_PLACE,
         RESTART,
         KILL
     }
 
-    /** The faults. Each ends within seconds. */
+    /** The faults that can be injected. Each ends within seconds. */
     private enum Mishap {
         KILL,
         POWER_CUT,
@@ -120,13 +123,13 @@ final class OperatorRun {
     /** The machines that belong to the group, in the order of the seeds. */
     private final List<SimMachine> roster = new ArrayList<>();
 
-    /** Machines that were taken out of service, with the configuration that they had then. */
+    /** The machines that were taken out of service, each with its configuration at that time. */
     private final Map<SimMachine, GroupSettings> retired = new HashMap<>();
 
     private final Set<SimMachine> all = new LinkedHashSet<>();
     private final Map<SimMachine, Long> pausedUntilNanos = new HashMap<>();
 
-    /** How many processes of each machine have been killed. */
+    /** The number of times that each machine's process has been killed. */
     private final Map<SimMachine, Long> processes = new HashMap<>();
 
     /** The nodes whose protocols are about to throw an exception. */
@@ -150,7 +153,7 @@ final class OperatorRun {
         this.policy = stack.equals(RING) && random.chance(0.3) ? View.Policy.LAST_SURVIVOR : View.Policy.MAJORITY;
     }
 
-    /** Runs random tasks, or else the given ones. */
+    /** Runs the given tasks, or random tasks if none are given. */
     static void run(long seed, Task... tasks) {
         run(seed, List.of(tasks), Optional.empty(), Optional.empty());
     }
@@ -276,7 +279,10 @@ final class OperatorRun {
         }
     }
 
-    /** Waits until the action is complete everywhere, or a fault has killed the process. */
+    /**
+     * Applies the action to all these machines, and waits until it has completed on each, or a fault has killed that
+     * machine's process.
+     */
     void atOnce(List<SimMachine> machines, Function<SimMachine, CompletableFuture<Void>> action) {
         List<BooleanSupplier> complete = new ArrayList<>();
         for (SimMachine machine : machines) {
@@ -313,7 +319,8 @@ final class OperatorRun {
     }
 
     private void replace(SimMachine old) {
-        // A voter is removed while it runs if the others have no majority without it.
+        // With two voters or fewer, start the replacement first, because the other nodes have no majority without the
+        // old voter.
         if (roster.size() > 2 && random.chance(0.5)) {
             retire(old);
             start(newMachine());
@@ -347,7 +354,8 @@ final class OperatorRun {
             await("the vote is removed", voters::adjust);
         }
         atOnce(List.of(machine), this::stop);
-        // Until the others have the next view on disk, a crash makes them wait for a node that never returns.
+        // Let the other members persist the next view. Until then, a crash would make them wait for a node that never
+        // returns.
         pass(100);
     }
 
@@ -356,7 +364,8 @@ final class OperatorRun {
         if (next.equals(stack)) {
             next = next.with("window.bytes", String.valueOf(random.between(2, 9) << 20));
         }
-        // Until the first snapshot, and after the last one, the group is in memory.
+        // Inject no faults while the group gives up its log. Before its first snapshot and after its last, the group is
+        // only in memory.
         boolean staysDurable = isDurable() && isDurable(next);
         if (!isDurable() || staysDurable) {
             maybeInjectFault();
@@ -371,7 +380,7 @@ final class OperatorRun {
     private void shuffleModules() {
         maybeInjectFault();
         List<ProtocolStack> stacks = List.of(RING, RING, QUORUM, QUORUM, DURABLE);
-        // As in switchStack, nothing interrupts a change that gives up the log: see ADR 55.
+        // As in switchStack, no fault may interrupt a change that gives up the log: see ADR 55.
         if (policy != View.Policy.MAJORITY || isDurable()) {
             stacks = List.of(stack.with("window.bytes", String.valueOf(random.between(2, 9) << 20)));
         }
@@ -382,7 +391,7 @@ final class OperatorRun {
             modules.installNeeded();
             return modules.hasAllAnswers() && isTogether() && voters.adjust() && isHealthy();
         });
-        // The answer may have been that the outcome is unknown.
+        // A stack change may have ended with an unknown outcome and still be in progress.
         await("the group serves", () -> {
             modules.installNeeded();
             return serves(any());
@@ -406,7 +415,8 @@ final class OperatorRun {
         roster.forEach(SimMachine::moveLogAway);
         roster.get(0).restore(backup.toByteArray());
         rules.restored(promised);
-        // The clocks of processes differ by up to a second, and a restore is refused at a time before its backup.
+        // Wait, because the clocks of the processes differ by up to a second, and a restore is refused if the clock is
+        // earlier than the backup's time.
         pass(1_000);
         List<SimMachine> waiting = new ArrayList<>(roster);
         while (!waiting.isEmpty()) {
@@ -415,7 +425,10 @@ final class OperatorRun {
         }
     }
 
-    /** Half of the machines or more are out of reach, and the operator takes them for lost. Later they return. */
+    /**
+     * Makes half of the machines or more unreachable. The operator considers them lost and forces the group. Later, the
+     * machines return.
+     */
     private void force() {
         if (roster.size() == 1 || policy == View.Policy.LAST_SURVIVOR) {
             return;
@@ -479,7 +492,7 @@ final class OperatorRun {
             await(member.name() + " serves beside " + machine.name(), () -> serves(member));
         }
         if (isDurable() && roster.size() < 2) {
-            // A small durable group gives a joiner a vote.
+            // A small durable group automatically makes a joiner a voter, so that vote must be removed again.
             pass(2_000);
             await("the vote is removed", voters::adjust);
         }
@@ -495,7 +508,7 @@ final class OperatorRun {
         }
     }
 
-    /** The protocol throws an exception at every member. The operator installs a corrected bundle. */
+    /** Makes the protocol throw an exception at every member. The operator then installs a corrected bundle. */
     private void correctProtocol() {
         if (!isDurable()) {
             excuseLosses();
@@ -543,7 +556,7 @@ final class OperatorRun {
         }
     }
 
-    /** Returns false if a node reports that the release can't load the state. */
+    /** Deploys a release to these machines. Returns false if a node reports that the release can't load the state. */
     private boolean deploy(
             Release release, List<SimMachine> machines, Function<SimMachine, CompletableFuture<Void>> replace) {
         machines.forEach(machine -> service.orElseThrow().install(machine, release));
@@ -560,7 +573,10 @@ final class OperatorRun {
         return false;
     }
 
-    /** Follows the message of a replay that is refused: some earlier release has executed these calls. */
+    /**
+     * Resolves a refused replay as its error message advises, by trying earlier releases until one can replay the
+     * calls.
+     */
     private void resolveReplay(ReleaseRules releases) {
         SimMachine machine = roster.get(0);
         Release wanted = releases.installed(machine);
@@ -712,7 +728,7 @@ final class OperatorRun {
         return outcome.getNow(new Outcome.Unknown<>("the process has ended"));
     }
 
-    // ---- Heals
+    // ---- the rule Heals
 
     private void healAndCheck() {
         heal();
@@ -746,7 +762,7 @@ final class OperatorRun {
         return ask(member, group -> group.submit(ByteBuffer.allocate(1))).isDone();
     }
 
-    /** Waits until the faults are over, all nodes are in one view, and none has a condition. */
+    /** Waits until the faults have ended, all nodes are in one view, and no node reports a status condition. */
     void heal() {
         pass((faultsEndNanos - clock.nowNanos()) / VirtualClock.MILLI + 1);
         await("one healthy group", () -> isTogether() && voters.adjust() && (isHealthy() || awaitsEarlierRelease()));
@@ -812,7 +828,7 @@ final class OperatorRun {
         }
     }
 
-    // ---- for the message of a failure
+    // ---- diagnostics for failure messages
 
     void tell(String what) {
         story.add(clock.nowNanos() / VirtualClock.MILLI + " ms: " + what);

@@ -5,8 +5,8 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * State is kept, the group heals, and the status is honest, whatever an operator does. The seeds take turns with ring,
- * quorum and durable quorum.
+ * Tests that the group keeps its state, heals, and reports its status truthfully, whatever an operator does. The seeds
+ * alternate between ring, quorum and durable quorum.
  */
 class OperatorTest {
 

@@ -60,14 +60,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A durable group stands still for seconds, because two or three of its members die or pause. No process sees anything
- * go back, and rows expire on time.
+ * A durable group stalls for several seconds, because two or three of its members die or pause. No process may see any
+ * value move backwards, and rows must expire on time.
  */
 class OutageTest {
 
     private static final long LIFE_MILLIS = 6_000;
     private static final long RUN_MILLIS = 10_000;
-    /** Less than the shortest outage. */
+    /** How late a row may expire. This is less than the shortest outage. */
     private static final long TOLERANCE_MILLIS = 1_800;
 
     private enum Flaw {
@@ -222,7 +222,8 @@ class OutageTest {
                 if (event.kind() == RowEvent.Kind.EXPIRED) {
                     long lateMillis =
                             nowMillis() - event.previous().orElseThrow().number() - LIFE_MILLIS;
-                    // Later rows may have waited for the end of the outage to be written.
+                    // Check only the first expiry for lateness. Later rows may not have been written until the outage
+                    // ended.
                     if (lateMillis < 0 || lateMillis > TOLERANCE_MILLIS && !seen.containsKey("expiry")) {
                         violations.add("a row expires " + (lateMillis < 0 ? "early" : "late"));
                     }
@@ -238,8 +239,8 @@ class OutageTest {
     }
 
     /**
-     * The simulated clocks differ by up to a second, and rows may expire early by as much. The database gets exact
-     * ones.
+     * Returns the database model with exact clocks, or with the given flaw. The simulated clocks differ by up to a
+     * second, which would let rows expire that much too early.
      */
     private static ModelFactory database(Flaw flaw, LongSupplier nanos) {
         return new WrappedFactory(new DatabaseFactory()) {
@@ -268,8 +269,8 @@ class OutageTest {
     }
 
     /**
-     * An excluded member can't take this machine's state over, and replays its log. The machine believes that it is in
-     * each of those views.
+     * Plants a bug that makes a log replay visible to clients. An excluded member cannot take over this state machine's
+     * state, so it replays its log. During the replay, the state machine is told that it is a member of every view.
      */
     private static StateMachine showsReplay(StateMachine machine, MemberId id) {
         return (StateMachine) Proxy.newProxyInstance(

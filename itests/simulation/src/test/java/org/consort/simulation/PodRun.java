@@ -28,9 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The simulated operator as Kubernetes, with the settings of the manifests in {@code docs/templates/spring-boot}. Under
+ * Simulates Kubernetes as the operator, with the settings of the manifests in {@code docs/templates/spring-boot}. Under
  * both contracts, the group must serve within 30 s after the pods can reach each other, and {@link OperatorRules}
- * checks the applications. Under the consistent contract, no loss is excused, and {@link LockClients} checks a lock.
+ * checks the applications. Under the consistent contract, no write may be lost, and {@link LockClients} checks a lock.
  */
 final class PodRun {
 
@@ -40,9 +40,9 @@ final class PodRun {
     private static final long STEP_MILLIS = 100;
     private static final long HEAL_MILLIS = 30_000;
 
-    /** The two manifests. */
+    /** The two deployment contracts, one for each manifest. */
     enum Contract {
-        /** A StatefulSet: the replacement of a pod has its name and its volume. */
+        /** A StatefulSet: a replacement pod has the name and the volume of the pod that it replaces. */
         CONSISTENT(GroupSettings.named("shop")
                 .protocol("quorum")
                 .with("quorum.storage", "durable")
@@ -58,19 +58,22 @@ final class PodRun {
         }
     }
 
-    /** What happens to the pods. */
+    /** The events that happen to the pods. */
     enum Task {
-        /** Machines fail with any number of pods, which stay in DNS. */
+        /** The machines of any number of pods fail. The pods stay listed in DNS. */
         LOSE,
         /** Any number of containers are killed, and restart in their pods. */
         KILL,
         ROLL_OUT,
         SCALE_TO_ZERO,
-        /** To one pod, then to five, and back. A durable group changes its voters as the guide says. */
+        /** Scales to one pod, then to five, and back. A durable group changes its voters as the guide describes. */
         SCALE,
         /** A pod is replaced, and so is its volume. */
         LOSE_VOLUME,
-        /** Pods are cut off with a name server that repeats its last answer. A Deployment replaces them. */
+        /**
+         * Some pods are partitioned, together with a name server that keeps repeating its last answer. A Deployment
+         * replaces these pods.
+         */
         PARTITION,
         DNS_OUTAGE
     }
@@ -83,13 +86,13 @@ final class PodRun {
     private final LockClients locks;
     private final List<String> story = new ArrayList<>();
 
-    /** The pods that Kubernetes wants. */
+    /** The pods in Kubernetes' desired state. */
     private final List<SimMachine> pods = new ArrayList<>();
 
     private final List<SimMachine> all = new ArrayList<>();
     private final List<String> listed = new ArrayList<>();
 
-    /** The pods that are cut off, and what their name server answers. */
+    /** The partitioned pods, each with the addresses that its name server returns. */
     private final Map<String, List<String>> cutOff = new HashMap<>();
 
     private final List<Runnable> repairs = new ArrayList<>();
@@ -107,7 +110,7 @@ final class PodRun {
                 .filter(addresses -> !addresses.isEmpty() && !isDnsDown));
     }
 
-    /** Runs random tasks, or else the given ones. An even seed has the consistent contract. */
+    /** Runs the given tasks, or random tasks if none are given. An even seed uses the consistent contract. */
     static void run(long seed, Task... tasks) {
         try (SimSite site = new SimSite(
                 seed,

@@ -25,7 +25,7 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** The two contracts of the Spring guide, and a Deployment with the default policy. */
+/** Tests the two deployment contracts of the Spring guide, and a Deployment with the default policy. */
 class PodTest {
 
     private static final GroupSettings DEFAULT_POLICY =
@@ -83,7 +83,7 @@ class PodTest {
     @Test
     void under_last_survivor_pod_whose_sponsors_die_while_it_rejoins_keeps_its_state_and_admits_new_pods() {
         deploy();
-        // This pod yields to the other two pods, which are lost before it has their state.
+        // Pod a will yield to the other two pods, which are then lost before it has received their state.
         List<Runnable> repairs = Stream.of("b", "c")
                 .map(other -> site.cut(site.machine("a"), site.machine(other)))
                 .toList();
@@ -144,7 +144,7 @@ class PodTest {
                 group("shop-0").stateDetail());
     }
 
-    /** The pod that is left stays ready, so an operator looks at the new pods first. */
+    /** The surviving pod stays ready, so an operator looks at the new pods first. */
     @Test
     void pods_that_replace_two_lost_volumes_report_that_the_group_is_blocked() {
         settings = Contract.CONSISTENT.settings;

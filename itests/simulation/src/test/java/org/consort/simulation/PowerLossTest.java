@@ -7,8 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Machines lose power, all but one of them, and each node knows only some of the others as seeds. The nodes that return
- * must find the one that still has the group's state, and must not bootstrap another group.
+ * All machines but one lose power, and each node has only some of the other nodes as seeds. The restarted nodes must
+ * find the node that still has the group's state, and must not bootstrap another group.
  */
 class PowerLossTest {
 
@@ -28,9 +28,10 @@ class PowerLossTest {
     }
 
     /**
-     * The returning nodes remembered only their last view, and not the member that had been left out before (190); that
-     * member was left out by others, and not suspected here (73, 189); it had joined again just before (8, 224); only
-     * some of the returning nodes knew of it (377).
+     * These seeds exposed the following bugs, identified by the seed's last digits. The restarted nodes remembered only
+     * their last view, and not a member that had been excluded earlier (190). That member had been excluded by other
+     * members, and was not suspected locally (73, 189). It had rejoined just before (8, 224). Only some of the
+     * restarted nodes knew about it (377).
      */
     @ParameterizedTest
     @ValueSource(
@@ -46,7 +47,7 @@ class PowerLossTest {
         RingRuns.POWER_LOSS.pass(seed);
     }
 
-    /** Two members were left, in different views, and had no seed in common. */
+    /** Regression test: two members survived, but they were in different views and had no seed in common. */
     @Test
     void blocked_members_find_each_other() {
         QuorumRuns.POWER_LOSS.pass(1841118598289542L);

@@ -41,7 +41,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
             String at = String.valueOf((char) ('a' + i % 3));
             outcomes.add(cluster.history(at).add(at + i));
             if (i % 100 == 50) {
-                // The leader, and a follower.
+                // Alternate between the leader and a follower.
                 String who = i % 200 == 50 ? "a" : "b";
                 assertTrue(cluster.replaced(begin(who)));
                 outcomes.add(cluster.history(who).add("meanwhile " + i));
@@ -93,7 +93,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
         cluster.await(
                 "the reason",
                 () -> cluster.group("b").stateDetail().contains("unavailable for more than replace.limit.ms=3000"));
-        // The other one is one of two, and continues nevertheless: it was told that this member has ended.
+        // Member a continues although one of two is not a majority, because it was notified that b has stopped.
         cluster.awaitTogether("a");
         cluster.history("a").add("without b");
         assertTrue(bring("b"));
@@ -139,7 +139,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
         LocalMember local = HostInternals.member(cluster.group("b"));
         cluster.await("b's vote", () -> local.state().vote().pending().isPresent());
         assertFalse(changed.isDone());
-        // The group has not been told yet.
+        // Uninstall the protocol without notifying the group yet.
         Object old = cluster.jvm("b").module(Fault.Part.PROTOCOL, protocol);
         cluster.jvm("b").uninstall(old);
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A protocol with a log on disk throws exceptions under load, and no acknowledged entry is lost. See ADR 62. */
+/** Tests that no acknowledged entry is lost when a durable protocol throws exceptions under load. See ADR 62. */
 class ProtocolExceptionTest {
 
     private static final ProtocolStack SOUND = ProtocolStack.of("quorum").with("storage", "durable");
@@ -78,8 +78,8 @@ class ProtocolExceptionTest {
     }
 
     /**
-     * The first force is given at a member that has not seen the change to the durable stack, beside a node that has
-     * its log.
+     * The first force is requested at a member that has not seen the change to the durable stack, while another node
+     * already has its log.
      */
     @Test
     void force_at_an_in_memory_member_consults_the_nodes_that_have_a_newer_log() {
@@ -159,7 +159,10 @@ class ProtocolExceptionTest {
         }
     }
 
-    /** The simulator's own rules allow losses after a forced change. */
+    /**
+     * Asserts that no acknowledged entry was lost. This is stricter than the simulator's own rules, which allow losses
+     * after a forced change.
+     */
     static void assertNothingIsLost(History history, long seed) {
         assertFalse(history.all(Event.FinalState.class).isEmpty(), "the group was bootstrapped again, seed " + seed);
         long acknowledged = 0;

@@ -39,19 +39,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A protocol that throws exceptions does not take the group's state with it. */
+/** Tests that the group's state survives a protocol that throws exceptions. */
 class ProtocolFailureTest extends Scenarios {
 
     private static final ProtocolStack FAULTY = ProtocolStack.of("faulty");
 
-    /** Whether a node's protocol throws in a method. */
+    /** Decides, given a node name and a method name, whether the protocol throws. */
     private BiPredicate<String, String> fails = (node, method) -> false;
 
     private RuntimeException exception = new IllegalStateException("planted");
 
     private boolean isDurable;
 
-    /** What the protocol claims to hold, by node. */
+    /** The undelivered entries that the faulty protocol claims to hold at each node. */
     private final Map<String, UndeliveredTail> tails = new HashMap<>();
 
     @BeforeEach
@@ -78,7 +78,8 @@ class ProtocolFailureTest extends Scenarios {
 
         cluster.group("a").admin().changeStack(FAULTY);
 
-        // Not every member need enter the new epoch: the others may fail before they acknowledge its beginning.
+        // Wait for any member to fail. Not every member enters the new epoch, because the other members may fail before
+        // they acknowledge its start.
         cluster.await("a failure", () -> cluster.groups.keySet().stream().anyMatch(this::hasFailed));
         assertContinuesWith(protocol, "before");
     }
@@ -136,7 +137,7 @@ class ProtocolFailureTest extends Scenarios {
         cluster.setLatency(40);
         Group joiner = cluster.start("b");
         cluster.await("readiness", () -> joiner.stateDetail().contains("caught up and connected"));
-        // The sponsor records the joiner at its first request, and would admit it at the next.
+        // The sponsor records the joiner at its first request, and would admit it at its next request.
         cluster.run(41);
 
         cluster.group("a").admin().changeStack(FAULTY);
@@ -146,7 +147,7 @@ class ProtocolFailureTest extends Scenarios {
         assertEquals(1, cluster.group("a").view().number());
     }
 
-    /** After 10.5 s, the members are about to leave because of the model. */
+    /** After 10.5 s, the members are about to leave because the model has been missing for too long. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10_500})
     void state_survives_a_protocol_failure_while_a_model_is_being_updated(int awayMillis) {
@@ -334,7 +335,7 @@ class ProtocolFailureTest extends Scenarios {
         });
     }
 
-    /** The protocol under test, or durable quorum, with exceptions. */
+    /** Wraps the protocol under test, or the durable quorum protocol, and throws exceptions on demand. */
     private final class Faulty implements ProtocolFactory {
         @Override
         public String type() {

@@ -27,14 +27,15 @@ class QuorumSeedsTest {
         seeds.forEach(QuorumRuns.DURABLE_SPARSE::pass);
     }
 
-    /** A voter died while another one, which the group could not spare, wanted to leave. */
+    /** Regression test: a voter died while another voter, which the majority needed, wanted to leave. */
     @Test
     void dead_voter_is_removed_even_while_another_voter_is_not_allowed_to_leave() {
         QuorumRuns.READS.pass(1838563981758498L);
     }
 
     /**
-     * A member that had joined was the leader, and an older member lacked what was ordered before the leader joined.
+     * Regression test: a recently joined member was the leader, and an older member lacked entries that were ordered
+     * before the leader joined.
      */
     @Test
     void leader_steps_down_if_it_never_had_the_entries_that_a_follower_lacks() {
@@ -42,38 +43,41 @@ class QuorumSeedsTest {
     }
 
     /**
-     * A new member got a vote while another voter lacked entries from before that. Two others died, and no member could
-     * bring that voter up to date.
+     * Regression test: a new member became a voter while another voter still lacked earlier entries. Two other members
+     * died, and no member could bring the lagging voter up to date.
      */
     @Test
     void new_member_does_not_become_a_voter_while_a_voter_lacks_entries_that_only_older_members_have() {
         QuorumRuns.BARE.pass(1840871753924243L);
     }
 
-    /** A voter was cut off during a join. The older members died, and the joiner needed that voter for a quorum. */
+    /**
+     * Regression test: a voter was partitioned during a join. The older members died, and the joiner needed that voter
+     * for a quorum.
+     */
     @Test
     void voter_that_no_member_can_bring_up_to_date_still_counts_towards_the_quorum() {
         QuorumRuns.BARE.pass(1841563837653044L);
     }
 
     /**
-     * The sponsor paused. When it continued, the joiner had begun again, and took an old answer for the one to its new
-     * request.
+     * Regression test: the sponsor paused. When it resumed, the joiner had restarted its join, and mistook an old
+     * response for the response to its new request.
      */
     @Test
     void joiner_that_restarts_its_join_is_not_sent_the_rest_of_the_old_transfer() {
         QuorumRuns.WORLD.pass(91_000_264L);
     }
 
-    /** The other half may have continued with the joiner. */
+    /** The other half of the members may have formed a majority with the joiner and continued. */
     @Test
     void half_of_the_members_elect_no_leader_while_a_joiner_may_have_voted() {
         QuorumRuns.WORLD.pass(1841115219561186L);
     }
 
     /**
-     * A joiner was counted, but had not begun; or the group was just changing its voters. The remaining members still
-     * recover.
+     * In these seeds, a joiner counted as a voter but had not started yet, or the group was just changing its voters.
+     * The remaining members must still recover.
      */
     @Test
     void majority_that_cannot_elect_a_leader_recovers_from_the_remaining_copies_of_the_state() {
@@ -81,14 +85,20 @@ class QuorumSeedsTest {
         QuorumRuns.WORLD.pass(1841115219564372L);
     }
 
-    /** The leader had joined with the very view with which another was to begin, or with a later one. */
+    /**
+     * Regression test: the leader had itself joined in the view in which another joiner was to start, or in a later
+     * view.
+     */
     @Test
     void joiner_starts_even_if_the_leader_joined_in_the_same_or_a_later_view() {
         QuorumRuns.BARE.pass(1840871753929576L);
         QuorumRuns.BARE.pass(1840871753924999L);
     }
 
-    /** A member led to the end of a view that it was not in, and its own messages came behind that. */
+    /**
+     * Regression test: a leader kept leading until a view that excluded it was committed, and appended its own messages
+     * after that view.
+     */
     @Test
     void leader_that_is_being_removed_appends_none_of_its_own_messages() {
         QuorumRuns.BARE.pass(1840871753951350L);
@@ -106,8 +116,8 @@ class QuorumSeedsTest {
     }
 
     /**
-     * A member that a view had left out continued, since it had delivered the end of the epoch before it, and no longer
-     * answered members of that epoch.
+     * Regression test: a member that a view had excluded continued anyway, because it had delivered the end of the
+     * epoch before that view. It then no longer responded to the members of the old epoch.
      */
     @Test
     void excluded_member_that_entered_the_next_epoch_tells_the_other_members_how_the_view_ended() {
@@ -127,8 +137,8 @@ class QuorumSeedsTest {
     }
 
     /**
-     * The leader and a joiner died. They may have committed the joiner's view, and more, so the third member rightly
-     * waits.
+     * The leader and a joiner died. They may have committed the joiner's view and further entries, so the third member
+     * is right to wait.
      */
     @Test
     void a_joiner_whose_view_may_be_committed_counts_as_a_voter() {

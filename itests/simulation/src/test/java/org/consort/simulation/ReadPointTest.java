@@ -16,7 +16,10 @@ import org.consort.Receipt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Linearizable reads at the host, over a protocol that has no read points: the host orders entries instead. */
+/**
+ * Tests linearizable reads in the host, over a protocol that does not support read points. The host then orders a log
+ * entry for the read instead.
+ */
 class ReadPointTest extends Scenarios {
 
     @BeforeEach

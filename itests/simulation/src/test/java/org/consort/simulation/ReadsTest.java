@@ -34,7 +34,10 @@ import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Linearizable reads through both protocols, and what is caught of protocols that answer wrongly. */
+/**
+ * Tests linearizable reads with both protocols, and verifies that the checkers detect protocols that answer reads
+ * incorrectly.
+ */
 class ReadsTest {
 
     private static final int MAX_SEEDS = 300;
@@ -67,15 +70,18 @@ class ReadsTest {
         Seeds.fresh("quorum READS", count).forEach(QuorumRuns.READS::pass);
     }
 
-    /** Bugs that are planted in a machine. */
+    /** Bugs that are planted in a protocol. */
     private enum Bug {
-        /** Says that this member has everything, without asking any other. */
+        /** Answers a read from the member's local state, without contacting any other member. */
         ASKS_NOBODY,
-        /** The same, but only at a member that takes itself for the leader: it may have been deposed. */
+        /**
+         * Answers a read from the local state at a member that considers itself the leader, although it may have been
+         * deposed.
+         */
         LEADS_BY_ITS_OWN_WORD,
-        /** Answers reads before it delivers what they have to see. */
+        /** Answers reads before it has delivered the entries that they must see. */
         ANSWERS_BEFORE_DELIVERY,
-        /** Forgets at a view the reads that were requested before it. */
+        /** Drops the pending reads when a view is installed. */
         FORGETS_AT_VIEWS
     }
 
@@ -145,7 +151,7 @@ class ReadsTest {
         }
     }
 
-    /** What the machine does, with the bug. */
+    /** Wraps the protocol's context and injects the bug into the protocol's calls. */
     private static final class FlawedContext implements VotingContext, BypassContext {
         private final ProtocolContext context;
         private final Bug bug;

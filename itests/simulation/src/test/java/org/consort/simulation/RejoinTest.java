@@ -31,7 +31,8 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
 /**
- * Members that are believed dead while they are alive rejoin under load, and what was registered once keeps executing.
+ * Tests that live members that were wrongly excluded rejoin under load, and that handlers that were registered once
+ * keep running afterwards.
  */
 class RejoinTest {
 
@@ -83,7 +84,7 @@ class RejoinTest {
                 .toList();
     }
 
-    /** Every submission has an outcome, and the right one. */
+    /** Asserts that every submission has an outcome, and that the outcome matches the application's state. */
     static void told(Application one, long seed) {
         List<String> all = one.all();
         Set<String> there = new HashSet<>(all);
@@ -98,7 +99,7 @@ class RejoinTest {
         });
     }
 
-    /** What users hold, while incarnations come and go. */
+    /** Tests the objects that an application holds on to while its node goes through several incarnations. */
     @Nested
     class Scripted extends Scenarios {
 

@@ -19,20 +19,25 @@ import org.consort.service.Services;
 /**
  * One release of an application with a replicated inventory.
  *
- * @param mostPerOrder the rule that releases disagree about
- * @param hasNewTypes whether its argument and its result have one more component
- * @param canLoad false if its {@code load} throws
+ * @param mostPerOrder the largest quantity that an order may have; this is the business rule that differs between
+ *     releases
+ * @param hasNewTypes true if the release's argument and result records have an additional component
+ * @param canLoad false if the release's {@code load} method throws
  */
 record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
 
     static final String SERVICE = "inventory";
 
-    /** No release refuses an order of this size. */
+    /** An order quantity that every release accepts. */
     static final int SMALL_ORDER = 1;
 
     record Order(String id, int quantity) {}
 
-    /** @param position where the order is among the accepted orders, from 1; 0 if it was refused */
+    /**
+     * The result of an order.
+     *
+     * @param position the order's position among the accepted orders, starting at 1; 0 if the order was refused
+     */
     record Receipt(int position) {}
 
     interface Inventory {
@@ -93,7 +98,10 @@ record Release(int mostPerOrder, boolean hasNewTypes, boolean canLoad) {
     abstract static class Warehouse implements Replicated {
         private final Release release;
 
-        /** Not a part of the release: it captures the time at which the object was created. */
+        /**
+         * Transient so that it is not part of the release's fingerprint, because it captures the time at which the
+         * object was created.
+         */
         private final transient Consumer<String> executes;
 
         private final List<String> accepted = new ArrayList<>();

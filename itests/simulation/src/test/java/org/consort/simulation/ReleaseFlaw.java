@@ -11,19 +11,23 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** Flaws that are planted in the services of an {@link OperatorRun}. */
+/** Bugs that tests plant in the services of an {@link OperatorRun}. */
 enum ReleaseFlaw {
     /** No flaw. */
     NONE,
-    /** Releases are not told apart, so only the results of their calls are compared. */
+    /** All releases have the same name, so only a comparison of their call results can distinguish them. */
     MIXED_RELEASES,
     /**
-     * In addition, a node leaves without a checkpoint, and a new object replays the calls since the last checkpoint.
+     * Like {@code MIXED_RELEASES}. In addition, a node leaves without writing a checkpoint, so a new object replays the
+     * calls since the last checkpoint.
      */
     REPLAY,
-    /** The same, and nothing stops a replay whose results differ. */
+    /** Like {@code REPLAY}, and a replay is accepted even if its results differ. */
     UNCHECKED_REPLAY,
-    /** The application keeps its rule in a field that is not final, so that the rule is no part of the release. */
+    /**
+     * The application keeps its business rule in a non-final field, so that the rule is not part of the release's
+     * fingerprint.
+     */
     HIDDEN_RULE,
     /** A read-only call does not wait for a read point. */
     STALE_READS;
@@ -34,7 +38,7 @@ enum ReleaseFlaw {
         return this == MIXED_RELEASES || this == REPLAY || this == UNCHECKED_REPLAY;
     }
 
-    /** The services model with this flaw. */
+    /** Returns the services model with this flaw. */
     ModelFactory services() {
         return this == NONE || this == MIXED_RELEASES || this == HIDDEN_RULE
                 ? new ServicesFactory()
@@ -65,7 +69,10 @@ enum ReleaseFlaw {
         };
     }
 
-    /** Clears the flag with which a new replica asks for a checkpoint. It follows the service's descriptor. */
+    /**
+     * Clears the flag with which a new replica requests a checkpoint. In the entry, the flag follows the service's
+     * descriptor.
+     */
     private static ByteBuffer withoutFreshCheckpoint(ByteBuffer payload) {
         byte[] entry = new byte[payload.remaining()];
         payload.duplicate().get(entry);

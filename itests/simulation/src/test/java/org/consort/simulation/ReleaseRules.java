@@ -23,16 +23,16 @@ import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.VirtualClock;
 
 /**
- * The application of an {@link OperatorRun} that rolls out {@linkplain Release releases}, and the rules for its
- * service:
+ * Simulates the application of an {@link OperatorRun} that rolls out {@linkplain Release releases}, and checks these
+ * rules for its service:
  *
  * <ul>
  *   <li><em>True</em>: every acknowledged result stays true, and reads are linearizable.
  *   <li><em>Once</em>: without a fault, no object executes a call that was acknowledged before the object existed. Even
- *       with faults, no release with another rule executes an acknowledged call.
+ *       with faults, no release with a different business rule executes an acknowledged call.
  *   <li><em>Honest</em>: a node whose object can't load the state is never ready.
- *   <li><em>Warned</em>: no node warns about differing fields, unless the application hides its rule. The warning ends
- *       the run, because no result is promised from then on.
+ *   <li><em>Warned</em>: no node warns about differing fields, unless the application hides its business rule in a
+ *       non-final field. The warning ends the run, because no result is guaranteed from then on.
  * </ul>
  */
 final class ReleaseRules {
@@ -59,12 +59,17 @@ final class ReleaseRules {
     }
 
     /**
-     * @param position see {@link Release.Receipt}; or {@link #UNKNOWN_POSITION}
-     * @param time counts all acknowledgements
+     * An acknowledged order.
+     *
+     * @param position the position as in {@link Release.Receipt}, or {@link #UNKNOWN_POSITION}
+     * @param time the logical time of the acknowledgement, which is the number of acknowledgements so far
      */
     private record Acknowledged(int position, int quantity, long time) {
 
-        /** A large order without a receipt may have been refused. Only reads can promise that it was accepted. */
+        /**
+         * Returns true if the acknowledgement is consistent with the order's actual position. A large order without a
+         * receipt may have been refused; only a read can guarantee that it was accepted.
+         */
         boolean isTrueAt(int actualPosition) {
             return position == UNKNOWN_POSITION
                     ? actualPosition > 0 || quantity > Release.SMALL_ORDER
@@ -77,10 +82,12 @@ final class ReleaseRules {
     private final String algorithm;
     private final ReleaseFlaw flaw;
 
-    /** Whether orders have no results, so that comparing the results can't reveal a changed rule. */
+    /** True if orders return no result, so that comparing results cannot reveal a changed business rule. */
     private final boolean isSilent;
 
-    /** Whether releases are named after their rule, so that releases with different types serve together. */
+    /**
+     * True if releases are named after their business rule, so that releases with different types can serve together.
+     */
     private final boolean namesReleases;
 
     private final Map<SimMachine, Instance> instances = new HashMap<>();
@@ -112,7 +119,7 @@ final class ReleaseRules {
         this.namesReleases = flaw != ReleaseFlaw.HIDDEN_RULE && random.chance(0.3);
     }
 
-    /** How often each notable situation has occurred. */
+    /** Returns how often each notable situation has occurred. */
     Map<String, Integer> counts() {
         return counts;
     }
@@ -123,12 +130,12 @@ final class ReleaseRules {
 
     // ---- releases
 
-    /** The release that new machines get. */
+    /** Returns the release that is installed on new machines. */
     Release current() {
         return current;
     }
 
-    /** All releases that can load the state, the newest first. */
+    /** Returns all releases that can load the state, newest first. */
     List<Release> workingReleases() {
         return releases.stream().filter(Release::canLoad).distinct().toList();
     }
@@ -144,7 +151,7 @@ final class ReleaseRules {
         current = release;
     }
 
-    /** The machine runs this release from its next start. */
+    /** Installs a release, which the machine runs from its next start. */
     void install(SimMachine machine, Release release) {
         installed.put(machine, release);
     }
@@ -165,12 +172,14 @@ final class ReleaseRules {
         return machine.group().isEmpty() ? CompletableFuture.completedFuture(null) : replaced;
     }
 
-    /** One machine in three only calls the service. */
+    /** Returns true if the machine hosts a replica. One machine in three only calls the service. */
     static boolean hasObject(SimMachine machine, List<SimMachine> roster) {
         return machine == roster.get(0) || Integer.parseInt(machine.name().substring(1)) % 3 != 2;
     }
 
-    /** Whether the application of a running machine has started, and has registered its object. */
+    /**
+     * Returns true if the application on a running machine has started and has registered its replica, if it has one.
+     */
     boolean hasStarted(SimMachine machine, List<SimMachine> roster) {
         Instance instance = instances.get(machine);
         return instance != null
@@ -312,25 +321,29 @@ final class ReleaseRules {
         isCalling = now;
     }
 
-    /** Whether all calls at these machines have their outcomes. */
+    /** Returns true if all calls at these machines have completed. */
     boolean isIdle(List<SimMachine> roster) {
         return roster.stream().map(instances::get).allMatch(instance -> instance.open == 0);
     }
 
-    // ---- True
+    // ---- the rule True
 
-    /** The group may lose its state until the next {@link #check}, for a reason that is not the service's fault. */
+    /**
+     * Allows the group to lose its state until the next {@link #check}, for a reason that is not the service's fault.
+     */
     void excuseLosses() {
         mayLose = true;
         mayReplay = true;
     }
 
-    /** Until the next {@link #check}, replicas may stop without a chance to write a checkpoint. */
+    /**
+     * Allows replays until the next {@link #check}, because replicas may stop without a chance to write a checkpoint.
+     */
     void excuseReplays() {
         mayReplay = true;
     }
 
-    /** Checks what each member of an idle group reads. From then on, that state is promised. */
+    /** Checks the states that the members of an idle group have read. From then on, that state must not be lost. */
     void check(List<List<String>> reads) {
         if (Set.copyOf(reads).size() > 1) {
             throw new AssertionError("True: the members read different states: " + reads);

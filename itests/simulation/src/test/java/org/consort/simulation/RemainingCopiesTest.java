@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A blocked group in memory continues with what is left of its state when all others are back without any. */
+/**
+ * Tests that a blocked in-memory group continues with the remaining copies of its state, once all other nodes have
+ * restarted without any state.
+ */
 class RemainingCopiesTest {
 
     private static final int SEEDS = Seeds.scaled(10);
@@ -46,7 +49,7 @@ class RemainingCopiesTest {
         assertComplete(QuorumRuns::whole, members, faults);
     }
 
-    /** The others continued without those that were cut off, and then lost their power. */
+    /** The majority continued without the partitioned members, and then lost power. */
     @ParameterizedTest
     @CsvSource({"3, 1", "4, 1", "5, 2"})
     void ring_recovers_from_the_excluded_members_after_the_majority_loses_power(int members, int remaining) {
@@ -56,8 +59,8 @@ class RemainingCopiesTest {
     }
 
     /**
-     * Messages from the dead still arrive when it runs again. They say that the group continued, but nobody is left who
-     * has its state.
+     * Messages from the dead members still arrive when the paused member resumes. They report that the group continued,
+     * but no surviving node has that newer state.
      */
     @Test
     void ring_recovers_from_a_paused_member_after_the_other_members_lose_power() {
@@ -66,7 +69,7 @@ class RemainingCopiesTest {
         assertComplete(RingRuns::whole, 3, faults);
     }
 
-    /** They can't say who else was in the group. */
+    /** Without their files, the restarted nodes cannot report which other nodes were in the group. */
     @Test
     void group_stays_blocked_if_the_restarted_members_have_also_lost_their_disks() {
         List<Schedule.Timed> faults = kill(Set.of("b", "c"), true, Fault.DiskFate.EMPTIED);
@@ -99,13 +102,13 @@ class RemainingCopiesTest {
                 .withExtraFaults(faults);
     }
 
-    /** Returns how the nodes are in the end. */
+    /** Runs the schedule and returns the final state of each node. */
     private static List<Event.FinalState> run(Function<Schedule, SimResult> runs, Schedule schedule) {
         SimResult result = runs.apply(schedule);
 
         result.orThrow("seed " + schedule.seed());
         List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
-        // If the group had been bootstrapped again, none would have been there from the beginning.
+        // If the group had been bootstrapped again, no final member would have been a member from the beginning.
         Set<MemberId> first = result.history().all(Event.Began.class).stream()
                 .filter(began -> began.view().number() <= schedule.members())
                 .map(Event.Began::at)
@@ -118,14 +121,14 @@ class RemainingCopiesTest {
         return IntStream.range(from, to).mapToObj(RandomSchedules::name).collect(Collectors.toSet());
     }
 
-    /** Which requests to join count. */
+    /** Tests which join requests count as proof that no other node has the group's state. */
     @Nested
     class Scripted extends Scenarios {
 
         private static final List<String> ALL = List.of("a", "b", "c");
 
         private RemainingCopies copies;
-        /** The state of the requesting nodes. */
+        /** The retained state that the requesting nodes report. */
         private StateCopy retained = StateCopy.NONE;
 
         @BeforeEach
@@ -138,8 +141,8 @@ class RemainingCopiesTest {
         }
 
         /**
-         * A node may have asked, joined a member that is out of reach, and be the only one with its state now. Its
-         * request was on the way for long.
+         * A join request may be delayed for a long time. In the meantime, its sender may have joined an unreachable
+         * member, and may now be the only node with that member's state.
          */
         @Test
         void join_request_counts_only_if_it_was_sent_after_all_other_nodes_had_asked_to_join() {
@@ -180,7 +183,7 @@ class RemainingCopiesTest {
             }
         }
 
-        /** They may be members of another group of the same name. */
+        /** Such nodes may be members of another group with the same name. */
         @Test
         void join_requests_from_nodes_that_no_member_remembers_are_ignored() {
             for (int i = 0; i < 300; i++) {
@@ -207,7 +210,7 @@ class RemainingCopiesTest {
             assertEquals(true, copies.noOtherNodeHasState());
         }
 
-        /** The other node has everything that this one has, so there is nothing to save. */
+        /** The other node has all of this member's entries, so there is nothing to save. */
         @Test
         void blocked_member_yields_to_newer_retained_state_without_writing_a_rescue_file() {
             Group a = cluster.group("a");

@@ -28,14 +28,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Clients repeat each call of a counter at random nodes, with its ID, while members crash, pause and are cut off. Each
- * ID must count exactly once.
+ * Clients repeat each call of a counter service at random nodes, with the same call ID, while members crash, pause and
+ * are partitioned. Each ID must be executed exactly once.
  */
 class RepeatedCallsTest {
 
     private static final int CALLS = 150;
 
-    /** The service. */
+    /** The replicated service under test. */
     public interface Counter {
         long increment();
     }
@@ -60,8 +60,8 @@ class RepeatedCallsTest {
     }
 
     /**
-     * All nodes but the last have a replica. Every node calls the first IDs without a result, and repeats some that
-     * have one.
+     * All nodes but the last have a replica. Every node calls the service with the lowest ID that has no result yet,
+     * and sometimes repeats an ID that already has a result.
      */
     private static final class Clients implements Application {
         final Map<Integer, Set<Object>> results = new TreeMap<>();

@@ -33,7 +33,7 @@ class ReportedStateTest {
 
         runOnDisk(schedule);
 
-        // Meanwhile, and at the start, its vote does not count.
+        // Ignore the reports that b's vote does not count, which occur at the start and during the disk failure.
         List<String> ofB = hearing.heard.stream()
                 .filter(one -> one.startsWith("b ACTIVE") && !one.contains("vote"))
                 .toList();
@@ -82,7 +82,7 @@ class ReportedStateTest {
         ClusterSim.run(plan, schedule).orThrow("ReportedStateTest");
     }
 
-    /** Listens to each group from the start. */
+    /** Records the state changes of each group from its creation on. */
     private static final class StateRecorder extends WrappedFactory {
         private final List<String> heard = new ArrayList<>();
 

@@ -132,7 +132,7 @@ class RescueFileTest {
         assertFalse(writers.yieldedDuringUpdate, "the file lacks the last entries of a model, seed " + seed);
     }
 
-    /** Each write creates a table. */
+    /** Simulated clients that write continuously. Each write creates a table. */
     private static final class Writers implements Application, GroupListener {
         final Map<String, Database> databases = new TreeMap<>();
         final Set<String> acknowledged = new TreeSet<>();

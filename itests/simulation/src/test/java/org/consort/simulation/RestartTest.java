@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A durable node restarts as in plain Raft, also on slow disks, and never gives up its log. */
+/** Tests that a durable node restarts as in plain Raft, even on slow disks, and never discards its log. */
 class RestartTest {
     private static final List<String> NODES = List.of("a", "b", "c");
     private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
@@ -132,7 +132,10 @@ class RestartTest {
                 .run();
     }
 
-    /** The leader a is cut off under load and killed. The other two continue without it. */
+    /**
+     * Returns a scenario in which the leader, node a, is partitioned under load and killed. The other two nodes
+     * continue without it.
+     */
     private static DurableScenario leaderIsOverwritten(boolean doesAnotherRestart, boolean needsSnapshot) {
         DurableScenario scenario = withoutCompaction(1)
                 .withLoadEvery(20)
@@ -157,7 +160,7 @@ class RestartTest {
                 .servesWithin("a", 500)
                 .check("a", process -> assertTrue(process.files().containsKey("overwritten-000000001")))
                 .has("a", Group.Status::isHealthy)
-                // The decision is final.
+                // The decision not to warn is final, even if another voter restarts later.
                 .then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, 10))
                 .has("a", Group.Status::isHealthy)
                 .run();
@@ -215,7 +218,7 @@ class RestartTest {
                 .run();
     }
 
-    /** Meanwhile, the group writes more than it can keep for a slow node. */
+    /** While the snapshot is written, the group writes more entries than it can retain for a slow node. */
     @ParameterizedTest
     @MethodSource("seeds")
     void a_node_follows_the_log_while_it_writes_its_first_snapshot(long seed) {
@@ -232,14 +235,17 @@ class RestartTest {
                 .pause(800)
                 .servesWithin(who, 200)
                 .check(who, process -> assertEquals("0", statistic(process, "rejoins")))
-                // From its old snapshot, if it has one, and from another node.
+                // The node restores its own old snapshot, if it has one, and then a snapshot from another node.
                 .check(
                         who,
                         process -> assertEquals(who.equals("c") ? "2" : "1", statistic(process, "transfers.received")))
                 .run();
     }
 
-    /** A restart would have to hold that log in memory. */
+    /**
+     * Without throttling, the log would keep growing during the snapshot, and a restart would have to hold that log in
+     * memory.
+     */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void writes_are_throttled_only_while_the_log_grows_too_fast_for_a_snapshot_to_finish(boolean isSlow) {
@@ -255,7 +261,10 @@ class RestartTest {
                 .run();
     }
 
-    /** Writes several times as much as the log may keep. Throttled, or at the slow pace, that takes seconds. */
+    /**
+     * Expects that the node can quickly write several times as much as the log may retain. With throttling, or at the
+     * pace of the slow disk, this would take seconds.
+     */
     private static DurableScenario writesAtFullSpeed(DurableScenario scenario, String node) {
         for (int round = 0; round < 4; round++) {
             scenario.expect(node, "the full speed", RestartTest::writeLogShare, Outcome::isDone);
@@ -335,7 +344,7 @@ class RestartTest {
                 .run();
     }
 
-    /** An eighth of the heap, and a little more. */
+    /** Writes a little more than an eighth of the simulated heap. */
     private static CompletableFuture<?> writeLogShare(Group group) {
         CompletableFuture<?> last = CompletableFuture.completedFuture(null);
         for (int count = 0; count < 36; count++) {
@@ -358,7 +367,7 @@ class RestartTest {
     }
 
     /**
-     * The entries that it has missed take longer than the suspicion timeout, and the announcements wait behind them.
+     * Sending the missed entries takes longer than the suspicion timeout, and the announcements are queued behind them.
      */
     @ParameterizedTest
     @ValueSource(longs = {60_000, 150_000, 400_000})
@@ -378,7 +387,10 @@ class RestartTest {
         seeds.forEach(RestartTest::slowDisks);
     }
 
-    /** Under a steady load, nothing was committed while the leader's disk was behind that of its only follower. */
+    /**
+     * Regression test: under a steady load, nothing was committed while the leader's disk was behind the disk of its
+     * only follower.
+     */
     @Test
     void leader_commits_entries_up_to_the_position_of_its_own_disk() {
         slowDisks(103);
@@ -406,7 +418,8 @@ class RestartTest {
                         new Fault.DiskSlow(
                                 node, 1_000 * (random.chance(0.5) ? millis : random.between(0, millis)), FOREVER),
                         1));
-                // Two elections and an entry, each with two writes in a row that may wait for another.
+                // Allow for two elections and one entry. Each needs two consecutive disk writes, and each write may
+                // have to wait for another write.
                 scenario.withLoadEvery(millis).kill(victim).servesWithin(client, 1_000 + 12 * millis);
             }
             default ->
@@ -422,8 +435,8 @@ class RestartTest {
     }
 
     /**
-     * The load soon exceeds what the others keep, so nodes are killed while they send or receive a snapshot, and while
-     * the voters change.
+     * The load soon exceeds the log that the other nodes retain. Nodes are therefore killed while they send or receive
+     * a snapshot, and while the voters change.
      */
     @FixedSeeds(40)
     void node_catches_up_even_if_the_catch_up_is_interrupted_at_any_point(Seeds.Chunk seeds) {
@@ -543,7 +556,7 @@ class RestartTest {
         assertTrue(scenario.forced.toString().contains("another ID is running at c"), scenario.forced::toString);
     }
 
-    /** Of five voters, a and b are left. */
+    /** Returns a scenario in which only a and b of five voters are running, and a has the longest log. */
     private static DurableScenario withLongestLogAtA() {
         return new DurableScenario(2, 5)
                 .withLoadEvery(100)
@@ -568,7 +581,7 @@ class RestartTest {
                 .run();
     }
 
-    /** The others get the question, but their offers are lost. */
+    /** The other nodes receive the force request, but their responses are lost. */
     @ParameterizedTest
     @EnumSource(Force.class)
     void force_at_a_node_that_receives_nothing_does_not_stop_the_majority(Force how) {
@@ -607,7 +620,7 @@ class RestartTest {
                 .run();
     }
 
-    /** The longest log is at the node that is asked, or at another one. */
+    /** The longest log is either at the node where the force is requested, or at another node. */
     @ParameterizedTest
     @ValueSource(strings = {"a", "b"})
     void force_completes_only_when_the_new_log_is_on_disk(String asked) {
@@ -633,7 +646,10 @@ class RestartTest {
                 .run();
     }
 
-    /** After the power cut, the group is blocked for a moment, and the small node may have the longest log. */
+    /**
+     * After the power cut, the group is blocked for a moment, and the node with the small heap may have the longest
+     * log.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void a_node_that_restarts_with_a_small_heap_is_refused_unless_its_vote_is_needed(long seed) {

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A member that yields keeps the group's state until it has it again. So the state is not lost with the only member
- * that has it meanwhile.
+ * Tests that a member that yields retains its copy of the group's state until it has received the state again. The
+ * state therefore survives even if the only active member crashes in the meantime.
  */
 class RetainedStateTest {
 
@@ -58,8 +58,8 @@ class RetainedStateTest {
     }
 
     /**
-     * Most members lose their power. Another one continues with the remaining copies, and crashes at any moment after
-     * that.
+     * Most members lose power. Another member continues with the remaining copies of the state, and crashes at an
+     * arbitrary later moment.
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
@@ -77,7 +77,7 @@ class RetainedStateTest {
         }
     }
 
-    /** The third one was cut off meanwhile, and is about to join again. */
+    /** The third member was partitioned in the meantime, and is about to rejoin. */
     @Test
     void state_survives_a_crash_of_the_last_active_member_while_an_excluded_node_rejoins() {
         for (long then : moments(1_500, 2_500, 10)) {
@@ -92,7 +92,7 @@ class RetainedStateTest {
         }
     }
 
-    /** The joiner has received everything already. */
+    /** The joiner has already received the whole state. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void state_survives_a_crash_of_the_sole_member_while_it_admits_a_joiner(boolean isRing) {
@@ -105,7 +105,7 @@ class RetainedStateTest {
         }
     }
 
-    /** c was cut off first, and is blocked with old state. Then b was, which yields to a. */
+    /** Node c is partitioned first, and is blocked with an old state. Node b is partitioned later, and yields to a. */
     @Test
     void blocked_member_yields_to_a_node_that_has_retained_a_newer_state() {
         for (long then : moments(3_000, 3_600, 20)) {
@@ -143,7 +143,7 @@ class RetainedStateTest {
         SimResult result = runs.apply(schedule);
 
         result.orThrow("seed " + seed + ", " + faults);
-        // If the group is bootstrapped again, nothing of this is recorded.
+        // If the group was bootstrapped again, the simulator records no final states.
         List<Event.FinalState> finalState = result.history().all(Event.FinalState.class);
         boolean hasOnlyOneHadIt =
                 members == 1 && result.history().all(Event.Adopted.class).isEmpty();
@@ -153,13 +153,13 @@ class RetainedStateTest {
     }
 
     /**
-     * A node that was left out keeps the group's state until it has received it again, and nothing that only one side
+     * An excluded node retains the group's state until it has received the state again, and no entry that only one side
      * had is lost.
      */
     @Nested
     class Scripted extends Scenarios {
 
-        /** The other machine never returns. An operator decides. */
+        /** The other machine never returns, so an operator must decide. */
         @Test
         void a_node_with_retained_state_can_be_forced_to_continue() {
             cluster.seeds("a", "b");
@@ -182,7 +182,10 @@ class RetainedStateTest {
             assertEquals(List.of("before"), cluster.history("b").entries);
         }
 
-        /** A node that is about to join the group does not throw away what the group has since. */
+        /**
+         * Forcing a node that is about to rejoin must not discard the entries that the group has ordered since the node
+         * was excluded.
+         */
         @Test
         void force_of_retained_state_is_refused_while_a_member_is_reachable() {
             cluster.startAll("a", "b", "c");
@@ -206,8 +209,8 @@ class RetainedStateTest {
         }
 
         /**
-         * An operator forces the oldest copy to continue, and it has more entries in the end than the state that
-         * another node had retained.
+         * An operator forces the oldest copy of the state to continue. That copy eventually has more entries than the
+         * state that another node has retained.
          */
         @Test
         void retained_state_that_the_forced_group_lacks_is_saved_to_a_rescue_file() throws IOException {
@@ -275,8 +278,8 @@ class RetainedStateTest {
         }
 
         /**
-         * The node continued with what it had retained. All of that may be missing elsewhere, not only what it has
-         * ordered since.
+         * The node continued with its retained state. The other side may lack all of that state, not only the entries
+         * that the node has ordered since.
          */
         @Test
         void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
@@ -293,8 +296,8 @@ class RetainedStateTest {
         }
 
         /**
-         * It has only what was ordered since it joined as entries. If it has to yield to a side that was forced, that
-         * lacks more than those.
+         * The member has log entries only for the time since it joined. If it must yield to a forced side, that side
+         * lacks earlier entries as well.
          */
         @Test
         void a_member_that_joined_after_a_split_saves_the_whole_state_when_it_yields() throws IOException {
@@ -316,7 +319,9 @@ class RetainedStateTest {
             assertSaves(files, "before d", "after d");
         }
 
-        /** Others wait for a node that has retained the group's state, and for none that has only its files. */
+        /**
+         * Other nodes wait for a node that has retained the group's state, but not for a node that has only its files.
+         */
         @Test
         void a_node_that_joins_again_reports_that_it_has_retained_the_state() {
             withStateRetainedAtC();
@@ -330,7 +335,7 @@ class RetainedStateTest {
                             .toList());
         }
 
-        /** The report in its last view on disk is older, and does not say so. */
+        /** The crash report in the node's last view on disk is older, and does not mention the retained state. */
         @Test
         void members_that_restart_wait_for_a_node_that_was_rejoining_with_retained_state() {
             cluster.seeds("a", "b");
@@ -377,7 +382,10 @@ class RetainedStateTest {
             assertFalse(b.stateDetail().contains("bootstrap=always"), b.stateDetail());
         }
 
-        /** Only c has retained the entry "kept"; d is cut off and lacks it; a and b are dead. */
+        /**
+         * Sets up a state in which only c has retained the entry "kept", d is partitioned and lacks that entry, and a
+         * and b are dead.
+         */
         private void withStateRetainedAtC() {
             cluster.seeds("a", "b", "c", "d");
             cluster.keepsFiles = true;
@@ -396,7 +404,10 @@ class RetainedStateTest {
             cluster.kill("b");
         }
 
-        /** The network heals, and c or d yields to the other one. One file has these entries. */
+        /**
+         * Heals the network, so that c yields to d or d yields to c. Asserts that exactly one rescue file is written
+         * and that it contains these entries.
+         */
         private void assertSaves(List<Path> files, String... entries) throws IOException {
             cluster.heal();
             cluster.awaitTogether("c", "d");

@@ -25,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A member of a group in memory acknowledges an entry and dies. The protocol fails at the others, which hold that entry
- * but have not delivered it. See ADR 41.
+ * A member of an in-memory group acknowledges an entry and dies. The protocol then fails at the other members, which
+ * hold that entry but have not delivered it. See ADR 41.
  */
 class RetainedTailTest {
     @ParameterizedTest

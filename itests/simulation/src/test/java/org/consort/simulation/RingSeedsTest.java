@@ -78,7 +78,8 @@ class RingSeedsTest {
 
     @Test
     void no_member_accepts_a_ballot_lower_than_the_ballot_that_it_has_promised() {
-        // Two coordinators, and an acceptor that waits for a large block when it promises the higher ballot.
+        // This seed has two coordinators, and an acceptor that is waiting for a large block when it promises the higher
+        // ballot.
         RingRuns.CONSISTENCY.pass(962);
     }
 

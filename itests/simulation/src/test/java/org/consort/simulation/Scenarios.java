@@ -8,7 +8,10 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests of the host that script a {@link ScriptedCluster} step by step. Each test runs on the ring and on quorum. */
+/**
+ * The base class for tests of the host that drive a {@link ScriptedCluster} step by step. Each test runs once with the
+ * ring and once with the quorum protocol.
+ */
 @ParameterizedClass
 @ValueSource(strings = {"ring", "quorum"})
 abstract class Scenarios {
@@ -16,7 +19,7 @@ abstract class Scenarios {
     @Parameter
     String protocol;
 
-    /** Its seeds are a, b and c, unless the test sets others. */
+    /** The cluster under test. Its seeds are a, b and c, unless the test sets other seeds. */
     ScriptedCluster cluster;
 
     @BeforeEach
@@ -29,7 +32,7 @@ abstract class Scenarios {
         cluster.close();
     }
 
-    /** Begins again with new machines. */
+    /** Replaces the cluster with a new cluster on new machines. */
     final void replaceCluster() {
         closeCluster();
         openCluster();
@@ -40,7 +43,10 @@ abstract class Scenarios {
         assumeTrue(protocol.equals("ring"), why);
     }
 
-    /** Only the ring supports this policy. */
+    /**
+     * Selects the last-survivor policy. Skips the test on the quorum protocol, because only the ring supports this
+     * policy.
+     */
     final void useLastSurvivorPolicy() {
         assumeRing("the quorum protocol has no policy last-survivor");
         cluster.settings = cluster.settings.with("policy", "last-survivor");

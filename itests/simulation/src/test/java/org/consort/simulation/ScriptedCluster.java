@@ -40,7 +40,7 @@ import org.consort.testkit.sim.SimSite;
 /**
  * The nodes of a group with a {@link HistoryModel}, on the machines of a {@link SimSite}. Methods take the name of a
  * machine, which is also the name of its node unless the test chooses another. Machine {@code a} has the address
- * {@code sim-a}. The fields that are not final apply to the nodes that are started afterwards.
+ * {@code sim-a}. Changes to the non-final fields apply to the nodes that are started afterwards.
  */
 final class ScriptedCluster implements AutoCloseable {
 
@@ -50,16 +50,16 @@ final class ScriptedCluster implements AutoCloseable {
 
     final SimSite site = new SimSite(7, List.of(), List.of());
 
-    /** The groups of the processes that run. */
+    /** The group of each running process, by machine name. */
     final Map<String, Group> groups = new TreeMap<>();
 
     GroupSettings settings;
     List<String> transports = List.of("sim");
 
-    /** In addition to the ring and the quorum protocol. */
+    /** The protocols to install in addition to the ring and the quorum protocol. */
     List<ProtocolFactory> extraProtocols = List.of();
 
-    /** In addition to the {@link HistoryModel}. */
+    /** The models to install in addition to the {@link HistoryModel}. */
     List<ModelFactory> extraModels = List.of();
 
     long heapBytes = MemoryShare.NOMINAL_HEAP_BYTES;
@@ -77,22 +77,22 @@ final class ScriptedCluster implements AutoCloseable {
         site.drainClosedLinks();
     }
 
-    /** The factory of the protocol under test. */
+    /** Returns a factory for the protocol under test. */
     ProtocolFactory factory() {
         return protocol.equals(RingFactory.TYPE) ? new RingFactory() : new QuorumFactory();
     }
 
-    /** The protocol under test with its default settings. */
+    /** Returns a stack with the protocol under test and its default settings. */
     ProtocolStack stack() {
         return ProtocolStack.of(protocol);
     }
 
-    /** The protocol under test with a small window, which makes it another stack. */
+    /** Returns a stack with the protocol under test and a small window, so that it differs from the default stack. */
     ProtocolStack narrowStack() {
         return stack().with("window.bytes", "4096");
     }
 
-    /** Does what {@code consort restore} does. */
+    /** Restores a backup on a machine, as {@code consort restore} does. */
     void restore(String name, Path backup) throws IOException {
         machine(name).restore(Files.readAllBytes(backup));
     }
@@ -116,12 +116,12 @@ final class ScriptedCluster implements AutoCloseable {
 
     // Processes.
 
-    /** Starts a node and has it join. */
+    /** Starts a node and makes it join the group. */
     Group start(String name) {
         return start(name, name);
     }
 
-    /** Starts a node on a machine with another name. */
+    /** Starts a node on a machine whose name may differ from the node's name. */
     Group start(String name, String machine) {
         SimJvm jvm = machine(machine).launch(new SimJvm.Options(heapBytes, keepsFiles));
         Stream.of(
@@ -198,7 +198,7 @@ final class ScriptedCluster implements AutoCloseable {
         assertTrue(history(name).entries.contains(text), outcome.join().toString());
     }
 
-    /** The rescue files that a node writes from now on. */
+    /** Returns a live list of the rescue files that a node writes from now on. */
     List<Path> rescueFiles(String name) {
         List<Path> files = new ArrayList<>();
         group(name).listen(new GroupListener() {
@@ -212,13 +212,19 @@ final class ScriptedCluster implements AutoCloseable {
 
     // Modules.
 
-    /** Installs a model or protocol as the preferred version, and waits for the host; true if it stayed in place. */
+    /**
+     * Installs a model or protocol as the preferred version, and waits for the host. Returns true if the host made the
+     * change in place, without rejoining.
+     */
     boolean install(String name, Object factory) {
         jvm(name).install(factory);
         return replaced(ConsortNode.reconcileModules(group(name)));
     }
 
-    /** Removes a model or protocol, and waits for the host; true if it stayed in place. */
+    /**
+     * Removes a model or protocol, and waits for the host. Returns true if the host made the change in place, without
+     * rejoining.
+     */
     boolean uninstall(String name, Object factory) {
         jvm(name).uninstall(factory);
         return replaced(ConsortNode.reconcileModules(group(name)));
@@ -230,7 +236,7 @@ final class ScriptedCluster implements AutoCloseable {
         return ConsortNode.releaseModule(group(name), module);
     }
 
-    /** Waits until a module was released or adopted; true if this was done in place. */
+    /** Waits until the host has released or adopted a module. Returns true if it did so in place, without rejoining. */
     boolean replaced(CompletableFuture<Boolean> done) {
         await("the end of the update", done::isDone);
         return done.join();
@@ -259,7 +265,7 @@ final class ScriptedCluster implements AutoCloseable {
         site.setConditions(new NetworkConditions(LATENCY_NANOS, LATENCY_NANOS, 0, 0, frames));
     }
 
-    /** Nothing that one machine sends reaches the other any more. */
+    /** Drops everything that one machine sends to another, in that direction only. */
     void cut(String from, String to) {
         site.cutOneWay(machine(from), machine(to));
     }
@@ -269,7 +275,7 @@ final class ScriptedCluster implements AutoCloseable {
         cut(other, one);
     }
 
-    /** A firewall resets the connections from one machine to another, and refuses new ones. */
+    /** Simulates a firewall that resets the connections from one machine to another, and refuses new connections. */
     void refuse(String from, String to) {
         site.block(machine(from), machine(to).address(), ConnectFailure.NOBODY);
     }
@@ -279,7 +285,7 @@ final class ScriptedCluster implements AutoCloseable {
         refuse(other, one);
     }
 
-    /** Loses all packets between two machines on one transport. */
+    /** Drops all packets between two machines on one transport. */
     void cutTransport(String transport, String one, String other) {
         site.block(machine(one), transport + "-" + other, ConnectFailure.SILENT);
         site.block(machine(other), transport + "-" + one, ConnectFailure.SILENT);

@@ -24,7 +24,10 @@ class SecurityChangesTest {
         assertTrue(LongStream.range(0, 200).anyMatch(seed -> isCaught(seed, flaw)));
     }
 
-    /** A node with the bug may also just stay out of the group, which breaks another rule. */
+    /**
+     * Returns true if the run violates the rule Secure. Other violations do not count, because a node with the bug may
+     * also just stay out of the group.
+     */
     private static boolean isCaught(long seed, Flaw flaw) {
         try {
             OperatorRun.runWithSecurity(seed, flaw);

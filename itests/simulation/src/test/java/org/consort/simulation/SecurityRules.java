@@ -25,28 +25,36 @@ import org.consort.testkit.sim.VirtualClock;
 
 /**
  * Holds the security configuration that the operator has given each machine, and checks that no link is weaker than the
- * configuration at either end. It judges the frames on the wire, and also the links that each node reports.
+ * configuration at either end. It checks both the frames on the wire and the links that each node reports.
  */
 final class SecurityRules implements SimSite.Wiretap {
 
     /**
-     * A node that is not paused reads its secrets twice within this time, and the closing of a link reaches its peer.
+     * The time within which a configuration change takes effect. A node that is not paused reads its secrets twice
+     * within this time, and its peer notices when a link is closed.
      */
     private static final long NOTICE_NANOS = 1_200 * VirtualClock.MILLI;
 
-    /** Every heartbeat has this many zeros in a row. In ciphertext, their probability is 2^-48 for each byte. */
+    /**
+     * The number of consecutive zero bytes that identifies plaintext. Every heartbeat contains this many. In
+     * ciphertext, the probability is 2^-48 at each position.
+     */
     private static final int PLAINTEXT_ZEROS = 6;
 
     /** A planted bug. */
     enum Flaw {
         NONE,
-        /** A node starts with the level that it has on its disk. */
+        /** A node starts with the security level that is stored on its disk instead of the configured level. */
         DISK_WINS,
-        /** A node drops its secret when it is denied. */
+        /** A node falls back to unprotected links when it is denied access. */
         FALLS_BACK
     }
 
-    /** @param secrets their names, in the order of the file */
+    /**
+     * The security configuration of one node.
+     *
+     * @param secrets the names of the secrets, in the order in which they appear in the file
+     */
     record Configuration(SecurityLevel level, SecurityLevel minimum, List<String> secrets) {
 
         static final Configuration UNPROTECTED =
@@ -78,7 +86,7 @@ final class SecurityRules implements SimSite.Wiretap {
     private final Map<String, Configuration> configured = new HashMap<>();
     private final List<Replaced> replaced = new ArrayList<>();
 
-    /** What a node with the planted bug uses instead of its configuration. */
+    /** The configuration that each node with the planted bug uses instead of its real configuration. */
     private final Map<String, Configuration> remembered = new HashMap<>();
 
     private Optional<String> violation = Optional.empty();
@@ -89,7 +97,7 @@ final class SecurityRules implements SimSite.Wiretap {
         this.faultsEndNanos = faultsEndNanos;
     }
 
-    /** Writes a machine's files. */
+    /** Records a machine's new configuration and writes its secrets file. */
     void configure(SimMachine machine, Configuration next) {
         Configuration before = configured.put(machine.name(), next);
         if (before != null) {
@@ -114,7 +122,7 @@ final class SecurityRules implements SimSite.Wiretap {
         return machine.dataDirectory().resolveSibling(machine.name() + ".secrets");
     }
 
-    /** Adds a machine's security settings. */
+    /** Returns the base settings plus the machine's security settings. */
     GroupSettings settings(SimMachine machine, GroupSettings base) {
         Configuration own = remembered.getOrDefault(machine.name(), of(machine.name()));
         GroupSettings settings = base.with("security", own.level().toString())
@@ -124,7 +132,10 @@ final class SecurityRules implements SimSite.Wiretap {
                 : settings.with("security.transition", own.minimum().toString());
     }
 
-    /** A node was denied. Returns true if the planted bug makes it start again with other settings. */
+    /**
+     * Called when a node was denied access. Returns true if the planted bug makes the node restart with unprotected
+     * settings.
+     */
     boolean fallsBack(SimMachine machine) {
         return flaw == Flaw.FALLS_BACK && remembered.put(machine.name(), Configuration.UNPROTECTED) == null;
     }
@@ -133,7 +144,9 @@ final class SecurityRules implements SimSite.Wiretap {
         return Objects.requireNonNull(configured.get(node));
     }
 
-    /** The node's configuration, and those whose replacement may not have been noticed yet. */
+    /**
+     * Returns the node's configuration, and its earlier configurations whose replacement may not have taken effect yet.
+     */
     private Stream<Configuration> recent(String node) {
         return Stream.concat(
                 Stream.of(of(node)),
@@ -145,7 +158,7 @@ final class SecurityRules implements SimSite.Wiretap {
         replaced.removeIf(
                 each -> clock.nowNanos() > Math.max(each.atNanos(), faultsEndNanos.getAsLong()) + NOTICE_NANOS);
         boolean isReadable = isReadable(frame);
-        // The sender's own level holds without any delay.
+        // The sender's own minimum level applies immediately, without a grace period.
         boolean isAllowed = !(isReadable && of(from.name()).minimum() == SecurityLevel.ENCRYPTED)
                 && recent(from.name())
                         .anyMatch(sender ->

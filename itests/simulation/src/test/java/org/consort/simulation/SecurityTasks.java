@@ -12,7 +12,9 @@ import org.consort.testkit.sim.SeededRandom;
 import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.SimSite;
 
-/** How the operator of an {@link OperatorRun} changes levels and secrets: as {@code security-levels.md} says. */
+/**
+ * Changes security levels and secrets for the operator of an {@link OperatorRun}, following {@code security-levels.md}.
+ */
 final class SecurityTasks {
 
     private enum Situation {
@@ -40,14 +42,14 @@ final class SecurityTasks {
         site.setWiretap(rules);
     }
 
-    /** Gives a machine the configuration that the group has now. */
+    /** Gives a machine the group's current security configuration. */
     void provision(SimMachine machine) {
         rules.configure(machine, current);
     }
 
     /**
-     * Changes the level or the secret. An intruder then tries the previous configuration, and an impostor lures a new
-     * node.
+     * Changes the security level or the secret. Afterwards, an intruder tries to join with the previous configuration,
+     * and an impostor tries to get a new node to join it.
      */
     void change(List<SimMachine> roster) {
         Configuration before = current;
@@ -84,7 +86,10 @@ final class SecurityTasks {
         }
     }
 
-    /** A new node has the current configuration, but an impostor without the secret runs at its seed's address. */
+    /**
+     * Starts a new node with the current configuration, while an impostor without the secret runs at the address of its
+     * seed.
+     */
     private void lureNewNode() {
         impostors++;
         SimMachine impostor = site.machine("impostor" + impostors);
@@ -103,7 +108,10 @@ final class SecurityTasks {
         lured.kill(false);
     }
 
-    /** A hasty operator makes the new secret the first secret before all nodes have it. */
+    /**
+     * Returns the steps of a secret rotation. Sometimes skips the first step, like a hasty operator who makes the new
+     * secret the primary secret before all nodes have it.
+     */
     private List<Configuration> rotation() {
         String old = current.secrets().get(0);
         String next = old + "1";
@@ -122,7 +130,8 @@ final class SecurityTasks {
         for (Configuration step : steps) {
             for (SimMachine machine : machines) {
                 rules.configure(machine, step);
-                // As a container does after an edit.
+                // Tighten the security in place if possible, and refresh the node otherwise, as a container does after
+                // an edit.
                 if (machine.group()
                         .filter(group -> !ConsortNode.tightenSecurity(group, run.settings(machine)))
                         .isPresent()) {
@@ -149,7 +158,10 @@ final class SecurityTasks {
                                 link.level() == step.level() && link.secret().equals(secret));
     }
 
-    /** The node may start before it has the new configuration. A new secret then needs no restart. */
+    /**
+     * Restarts the absent node, sometimes before it has the new configuration. If only the secret has changed, the node
+     * then picks it up without another restart.
+     */
     private void bringBack(SimMachine absent, boolean isOnlySecret) {
         if (random.chance(0.7)) {
             run.start(absent);

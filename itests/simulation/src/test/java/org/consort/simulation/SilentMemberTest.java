@@ -37,24 +37,28 @@ class SilentMemberTest {
     private static final long LIMIT_MILLIS = 400;
     private static final int ROUNDS = Integer.getInteger("consort.silent.rounds", 0);
 
-    /** Failures end before the suspicion, at about the same time, or after the exclusion. */
+    /**
+     * The durations of the failures. A failure ends before the suspicion timeout, at about that timeout, or after the
+     * exclusion.
+     */
     private static final long[] DURATIONS_MILLIS = {3_000, 700, 2_000};
 
     private static final long REJOIN_MILLIS = 1_500;
 
-    /** The defaults, which the simulator would shorten. */
+    /** The production defaults, which the simulator would otherwise shorten. */
     private static final Map<String, String> PRODUCTION =
             Map.of("suspicion.timeout.ms", "2000", "heartbeat.ms", "200", "join.retry.ms", "200", "damping.ms", "1000");
 
     /**
-     * A protocol, its settings, and the settings with which the load soon fills what is retained for a silent member.
+     * A protocol with its settings, plus the settings under which the load quickly fills the backlog for a silent
+     * member.
      */
     enum Stack {
         QUORUM(new QuorumFactory(), Map.of(), Map.of("quorum.log.bytes", "65536")),
         DURABLE_QUORUM(new QuorumFactory(), Map.of("quorum.storage", "durable"), Map.of("quorum.log.bytes", "65536")),
         RING(new RingFactory(), Map.of(), Map.of("ring.backlog.bytes", "1000000"));
 
-        // Factories have no state.
+        // The plan is effectively immutable, because factories have no state.
         @SuppressWarnings("ImmutableEnumChecker")
         final ClusterSim.Plan plan;
 
@@ -70,25 +74,29 @@ class SilentMemberTest {
         }
     }
 
-    /** What happens to the victims. */
+    /** The kinds of failure that the victims suffer. */
     enum Failure {
         PAUSE,
         POWER_LOSS,
         PARTITION,
-        /** They can send, but receive nothing. */
+        /** The victims can send, but receive nothing. */
         DEAF,
-        /** They can receive, but send nothing. */
+        /** The victims can receive, but everything that they send is lost. */
         MUTE,
-        /** Only the direction from the oldest member to them fails. */
+        /** Only the link from the oldest member to the victims fails. */
         LINK_FROM_OLDEST,
-        /** Only the direction from them to the oldest member fails. */
+        /** Only the link from the victims to the oldest member fails. */
         LINK_TO_OLDEST;
 
         boolean isOfOneLink() {
             return this == LINK_FROM_OLDEST || this == LINK_TO_OLDEST;
         }
 
-        /** @param others the members that are not victims, the oldest first */
+        /**
+         * Returns the faults that cause this failure at one victim.
+         *
+         * @param others the members that are not victims, oldest first
+         */
         Stream<Fault> of(String victim, List<String> others, long millis) {
             return switch (this) {
                 case PAUSE -> Stream.of(new Fault.Pause(victim, millis));
@@ -102,7 +110,7 @@ class SilentMemberTest {
         }
     }
 
-    /** The ranks of the victims in a group. Rank 0 is the oldest member, which leads. */
+    /** A group size and the ranks of the victims. Rank 0 is the oldest member, which is the leader. */
     private record Victims(int members, Set<Integer> ranks) {}
 
     private static final List<Victims> VICTIMS = List.of(
@@ -136,7 +144,7 @@ class SilentMemberTest {
         assertEquals(List.of(), tooLong);
     }
 
-    /** Their requests for the backlog are lost with their links. */
+    /** The returning members' requests for the backlog were lost while their links were down. */
     @Test
     void ring_does_not_wait_for_timeouts_when_members_that_could_not_send_return() {
         assertEquals(
@@ -144,7 +152,10 @@ class SilentMemberTest {
                 run(Stack.RING.plan.with(Stack.RING.saturated), Failure.MUTE, new Victims(5, Set.of(1, 4)), 97));
     }
 
-    /** A write waits for the election, and then for the exclusion of the follower for which the log is full. */
+    /**
+     * A write waits for the election, and then for the exclusion of the silent follower, whose missing entries have
+     * filled the log.
+     */
     @Test
     void new_leader_does_not_wait_long_for_a_follower_that_failed_together_with_the_old_leader() {
         assertEquals(
@@ -152,7 +163,7 @@ class SilentMemberTest {
                 run(Stack.QUORUM.plan.with(Stack.QUORUM.saturated), Failure.DEAF, new Victims(5, Set.of(0, 1)), 5));
     }
 
-    /** A ring of more than eight members has only a few of them probe all others. */
+    /** In a ring of more than eight members, only a few members probe all the other members. */
     @ParameterizedTest
     @EnumSource(names = {"PAUSE", "DEAF"})
     @Tag("full")
@@ -192,7 +203,8 @@ class SilentMemberTest {
         String which = "seed " + seed + ", " + names + " without all but " + others + " from " + start + " for "
                 + millis + " ms";
         ClusterSim.runOnce(plan, schedule, Trace.none(), waits).orThrow("SilentMemberTest, " + which);
-        // A ring needs all links, so it does without one end of a broken link. That may be the oldest member.
+        // A ring needs all its links, so it bypasses the member at one end of a broken link. That member may be the
+        // oldest member, so do not check its waits.
         boolean eitherEnd = failure.isOfOneLink() && plan.protocols().get(0) instanceof RingFactory;
         return others.stream()
                 .skip(eitherEnd ? 1 : 0)
@@ -201,7 +213,10 @@ class SilentMemberTest {
                 .toList();
     }
 
-    /** The order in which the members join depends on the seed, but not on the load or the faults that follow. */
+    /**
+     * Returns the member names, oldest first, from a dry run. The join order depends on the seed, but not on the load
+     * or the faults that follow.
+     */
     private static List<String> oldestFirst(ClusterSim.Plan plan, Schedule schedule) {
         SimResult result = ClusterSim.runOnce(plan, schedule.load(new Schedule.Load(0, 1_000, 1, 1)), Trace.none());
         List<Event.Installed> views = result.history().all(Event.Installed.class);

@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members on different continents continue when one of them dies. */
+/** Tests groups on slow networks, such as members on different continents that must continue when one of them dies. */
 class SlowNetworkTest {
 
     private static final long MILLI = 1_000_000;
 
-    /** In milliseconds, one way. */
+    /** The parameter is the one-way latency in milliseconds. */
     @ParameterizedTest
     @ValueSource(longs = {20, 60, 100, 150})
     void members_with_high_latency_continue_after_one_member_dies(long delay) {
@@ -45,7 +45,7 @@ class SlowNetworkTest {
         }
     }
 
-    /** The joiner has applied all that has arrived, so only its sponsor can see that it is behind. */
+    /** The joiner has applied every entry that has arrived, so only its sponsor can detect that it is behind. */
     @Test
     void a_joiner_is_not_admitted_while_the_group_writes_faster_than_its_link() {
         Schedule schedule = Schedule.quiet(1, 3)

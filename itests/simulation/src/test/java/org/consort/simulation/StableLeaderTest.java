@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** With the default timeouts, the quorum protocol keeps a leader that works, however slow its surroundings are. */
+/**
+ * Tests that, with the default timeouts, the quorum protocol keeps a working leader even if the network, the disks or
+ * the processes are slow.
+ */
 class StableLeaderTest {
 
     private static final long MILLI = 1_000_000;
@@ -63,7 +66,7 @@ class StableLeaderTest {
         assertTrue(elections >= 1 && elections <= 2, elections + " elections");
     }
 
-    /** A block of 256 KiB takes longer than the response timeout. The members have to learn that. */
+    /** Sending a block of 256 KiB takes longer than the response timeout, so the members must adapt that timeout. */
     @Test
     void large_blocks_at_8_mbit_s_cause_few_elections() {
         Schedule schedule = Schedule.quiet(SEED, 3)
@@ -83,7 +86,7 @@ class StableLeaderTest {
         return faults.map(fault -> Schedule.at(0, fault)).toList();
     }
 
-    /** How many terms have begun after the first. Nobody may be excluded. */
+    /** Runs the schedule and returns the number of Raft terms after the first. Fails if any member was excluded. */
     private static long elections(Stack stack, Schedule schedule) {
         List<Application.Process> processes = new ArrayList<>();
         ClusterSim.runOnce(stack.plan, schedule, Trace.none(), processes::add).orThrow("StableLeaderTest");

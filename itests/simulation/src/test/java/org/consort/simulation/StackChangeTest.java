@@ -60,13 +60,14 @@ class StackChangeTest {
         }
     }
 
-    /** At no level is a message lost on the way from one protocol to another while all members are alive. */
+    /** While all members are alive, a protocol change loses no message, at any delivery level. */
     @Test
     void every_member_delivers_every_message_at_every_delivery_level_across_protocol_changes() {
         for (int seed = 1; seed <= Seeds.scaled(2); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3).load(new Schedule.Load(3_000, 400, 100_000, 0.1));
             List<Schedule.Timed> changes = new ArrayList<>();
-            // A slow member has more to do at once, and one answers so late that the others continue to submit.
+            // Slow down two members. A slow member has more pending work, and one answers so late that the other
+            // members continue to submit.
             changes.add(Schedule.at(100, new Fault.Slow("a", 1_000, 2_900)));
             changes.add(Schedule.at(100, new Fault.Slow("b", 1_000, 2_900)));
             for (int i = 0; i < 12; i++) {
@@ -95,7 +96,8 @@ class StackChangeTest {
     }
 
     /**
-     * The second change names no transport. At some delays, it is requested before the migration and ordered after it.
+     * The second change does not specify a transport. With some delays, it is requested before the migration but
+     * ordered after it.
      */
     @Test
     void concurrent_protocol_change_does_not_undo_a_transport_migration() {
@@ -189,7 +191,7 @@ class StackChangeTest {
                 .orElse(0);
     }
 
-    /** Changes the stack of running groups. */
+    /** Scripted tests that change the stack of a running group. */
     @Nested
     class Scripted extends Scenarios {
 
@@ -197,7 +199,10 @@ class StackChangeTest {
             return cluster.narrowStack().over("sim");
         }
 
-        /** The protocol under test with a bug: it accepts no more blocks when a has applied this many entries. */
+        /**
+         * Returns the protocol under test with a bug: it accepts no more blocks once member a has applied this many
+         * entries.
+         */
         private ProtocolFactory stallingAfter(int entries) {
             return new AlteredProtocol(
                     "stalling",
@@ -208,7 +213,10 @@ class StackChangeTest {
                             : Optional.empty());
         }
 
-        /** A protocol under another name; its settings can refuse views of more than so many members. */
+        /**
+         * Wraps a protocol under another name. Its setting {@code most} makes it refuse views with more than that many
+         * members.
+         */
         private record Other(String type, ProtocolFactory real) implements ProtocolFactory {
             @Override
             public void validate(Settings settings, View view) {
@@ -379,7 +387,10 @@ class StackChangeTest {
             awaitEpoch(3);
         }
 
-        /** It reports no stall itself. The members that have submitted nothing can't notice it. */
+        /**
+         * The faulty protocol does not report the stall itself, and members that have submitted nothing cannot notice
+         * it.
+         */
         @ParameterizedTest
         @CsvSource({"0, 60000", "40, 15000"})
         void a_group_that_orders_nothing_while_it_starts_does_not_advise_force(int stopsAfter, int millis) {

@@ -17,7 +17,7 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.junit.jupiter.api.Test;
 
-/** Messages with an id are delivered once, whoever submits them again. */
+/** Tests that a message with an ID is delivered only once, no matter which member submits it again. */
 class SubmittedOnceTest extends Scenarios {
 
     private List<Message> receivedBy(String name) {
@@ -42,7 +42,10 @@ class SubmittedOnceTest extends Scenarios {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The last of them follows every possible duplicate. */
+    /**
+     * Waits for the last expected message and then compares all messages. The last message is ordered after every
+     * possible duplicate.
+     */
     private void assertReceived(List<String> texts, List<Message> heard) {
         String last = texts.get(texts.size() - 1);
         cluster.await("the last message", () -> texts(heard).contains(last));

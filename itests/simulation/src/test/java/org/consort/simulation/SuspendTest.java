@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The host's bundle stays stopped at one node of a group in memory, while the others go on. */
+/** Tests an in-memory group in which the host bundle stays stopped at one node while the other nodes continue. */
 class SuspendTest {
     private static final long FOREVER = 3_600_000;
 
@@ -155,7 +155,7 @@ class SuspendTest {
         assertEquals(1, group(c).status().rescueFiles().size());
     }
 
-    /** Puts a file in place of the data directory. */
+    /** Makes the data directory unwritable by replacing it with a regular file. */
     private static Path block(SimMachine machine) throws IOException {
         Files.deleteIfExists(machine.dataDirectory());
         return Files.createFile(machine.dataDirectory());

@@ -112,7 +112,7 @@ class TransportBundleUpdateTest extends Scenarios {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** Its state could prevail over a correct one with fewer entries. */
+    /** Otherwise, the ejected member's untrusted state could win over a correct state with fewer entries. */
     @Test
     void an_ejected_member_does_not_retain_its_state_when_its_update_fails() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
@@ -155,7 +155,6 @@ class TransportBundleUpdateTest extends Scenarios {
         cluster.awaitTogether("a", "b", "c");
     }
 
-    /** Found in containers with the fourth update in a second: it gave up when the timeout of the first one expired. */
     @Test
     void node_that_lost_the_groups_transport_looks_for_the_group_on_the_transport_of_its_seeds() {
         cluster.transports = List.of("sim", "other");
@@ -181,6 +180,10 @@ class TransportBundleUpdateTest extends Scenarios {
         cluster.run(1_000);
     }
 
+    /**
+     * Regression test for a bug found in containers: the fourth transport update within one second was abandoned when
+     * the timeout of the first update expired.
+     */
     @Test
     void timeout_of_an_earlier_update_does_not_abort_a_later_update() {
         cluster.startAll("a", "b", "c");

@@ -93,7 +93,7 @@ class TransportMigrationTest extends Scenarios {
 
         cluster.run(2000);
 
-        // The probe for partitions dials every seed, but rarely.
+        // The partition probe connects to every seed, but only rarely.
         assertTrue(ownGreetings.size() <= 1, ownGreetings.size() + " dials");
     }
 
@@ -164,7 +164,7 @@ class TransportMigrationTest extends Scenarios {
         }
     }
 
-    /** Runs with this member slow: most of the time it is paused. */
+    /** Runs the cluster while this member is slow, that is, paused most of the time. */
     private void runSlowly(String name, int times) {
         for (int i = 0; i < times; i++) {
             hold(name);

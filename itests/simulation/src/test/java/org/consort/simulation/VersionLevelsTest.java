@@ -33,7 +33,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Durable nodes run different builds of a model. All that apply an entry have the same state after it. */
+/**
+ * Tests durable nodes that run different versions of a model. All nodes that apply an entry must have the same state
+ * afterwards.
+ */
 class VersionLevelsTest {
 
     private static final List<String> NODES = List.of("a", "b", "c");
@@ -182,7 +185,7 @@ class VersionLevelsTest {
     private static Scenario addition(long seed, Flaw flaw) {
         SeededRandom random = new SeededRandom(seed);
         Scenario scenario = new Scenario(seed, ABSENT, flaw);
-        // Without c, the group can't add it, so no node may be kept out.
+        // Node c never has the model in this phase, so the group cannot add it, and no node may be refused.
         for (int step = 0; step < 8; step++) {
             String node = random.pick(NODES);
             if (node.equals("c") || random.chance(0.4)) {
@@ -213,8 +216,8 @@ class VersionLevelsTest {
     }
 
     /**
-     * Steps in virtual time, under load and with all of the simulator's checkers. With an odd seed, a restart replays
-     * the whole epoch.
+     * A scripted scenario that runs in virtual time, under load and with all of the simulator's checkers. With an odd
+     * seed, a restart replays the whole epoch.
      */
     private static final class Scenario implements Application {
 

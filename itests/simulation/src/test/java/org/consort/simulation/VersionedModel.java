@@ -20,8 +20,8 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * One build of a model whose state is a hash. An entry is one byte: the first version that knows it. Each level also
- * changes the hash function.
+ * One version of a model whose state is a hash. An entry is a single byte that holds the first version that supports
+ * the operation. Each version level also changes the hash function.
  */
 final class VersionedModel implements ModelFactory, Model {
 
@@ -40,7 +40,11 @@ final class VersionedModel implements ModelFactory, Model {
     private StateMachineContext context;
     private boolean lies;
 
-    /** @param states gets the index of each applied entry, and the hash after it */
+    /**
+     * Creates one version of the model.
+     *
+     * @param states receives the index of each applied entry, and the hash after that entry
+     */
     VersionedModel(int minor, Flaw flaw, BiConsumer<Long, Long> states) {
         this.minor = minor;
         this.flaw = flaw;
@@ -51,7 +55,7 @@ final class VersionedModel implements ModelFactory, Model {
         return context.submit(ByteBuffer.wrap(new byte[] {(byte) operation}), Delivery.ATOMIC);
     }
 
-    /** Gets any bytes into the log, as a faulty member might. */
+    /** Submits arbitrary bytes and bypasses the version level check, as a faulty member might. */
     void submitUnchecked(byte... payload) {
         lies = true;
         context.submit(ByteBuffer.wrap(payload), Delivery.ATOMIC);

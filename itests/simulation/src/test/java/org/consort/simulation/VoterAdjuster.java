@@ -9,20 +9,27 @@ import org.consort.VoterId;
 import org.consort.testkit.sim.SimMachine;
 import org.consort.testkit.sim.VirtualClock;
 
-/** Does what the operator of an {@link OperatorRun} does with {@code consort voters}. */
+/** Adjusts the voters for the operator of an {@link OperatorRun}, as {@code consort voters} would. */
 final class VoterAdjuster {
 
     private final VirtualClock clock;
     private final List<SimMachine> roster;
     private boolean isChangingVoters;
 
-    /** @param roster the machines that belong to the group; the list may change */
+    /**
+     * Creates an adjuster.
+     *
+     * @param roster the machines that belong to the group; the list may change
+     */
     VoterAdjuster(VirtualClock clock, List<SimMachine> roster) {
         this.clock = clock;
         this.roster = roster;
     }
 
-    /** Gives the votes of a durable group to the machines that belong to it. Returns true if they have them. */
+    /**
+     * Requests that the voters of a durable group be exactly the machines that belong to it. Returns true if they
+     * already are.
+     */
     boolean adjust() {
         Group group = roster.get(0).group().orElseThrow();
         if (!OperatorRun.isDurable(group.stack())) {

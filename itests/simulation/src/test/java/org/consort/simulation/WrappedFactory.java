@@ -8,7 +8,7 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** Takes the place of a model that comes with Consort, and adds code of a test around it. */
+/** Replaces one of Consort's built-in models with a wrapper, so that a test can add its own code around the model. */
 abstract class WrappedFactory implements ModelFactory {
 
     final ModelFactory wrapped;
@@ -27,7 +27,7 @@ abstract class WrappedFactory implements ModelFactory {
         return wrapped.type();
     }
 
-    /** The same model with another state machine. */
+    /** Returns the same model with a different state machine. */
     static Model withMachine(Model model, Function<StateMachineContext, StateMachine> machine) {
         return new Model() {
             @Override

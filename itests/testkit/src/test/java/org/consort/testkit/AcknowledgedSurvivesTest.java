@@ -23,8 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Three members, of which a acknowledges two submissions. In the end, c continues on a new timeline with a state that
- * has one or both.
+ * Tests the {@code AcknowledgedSurvives} checker. In each history there are three members, and member a acknowledges
+ * two submissions. In the end, member c continues on a new timeline with a state that contains one or both submissions.
  */
 class AcknowledgedSurvivesTest {
 

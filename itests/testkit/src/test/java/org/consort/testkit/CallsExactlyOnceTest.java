@@ -10,7 +10,10 @@ import org.consort.testkit.check.CallsExactlyOnce;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A good history of calls, and what is caught when something is wrong with it. */
+/**
+ * Tests the {@code CallsExactlyOnce} checker. Each test starts with a correct history of calls, and most then add one
+ * anomaly that the checker must catch.
+ */
 class CallsExactlyOnceTest {
 
     private final CallsExactlyOnce calls = new CallsExactlyOnce();

@@ -25,8 +25,8 @@ import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
 /**
- * The abstraction contract passes a correct model, and catches one that keeps what it borrowed, and one that keeps the
- * state of an earlier incarnation.
+ * Tests the abstraction contract itself. The contract must accept a correct model, and must catch a model that retains
+ * a borrowed buffer and a model that retains the state of an earlier incarnation.
  */
 class LedgerModelContractTest extends AbstractionContract {
 
@@ -65,7 +65,7 @@ class LedgerModelContractTest extends AbstractionContract {
         };
     }
 
-    /** Makes models that count. */
+    /** Creates counting models that have the given planted bug. */
     private record Factory(Bug bug) implements ModelFactory {
         @Override
         public String name() {
@@ -83,7 +83,7 @@ class LedgerModelContractTest extends AbstractionContract {
         }
     }
 
-    /** The model's API, which is unused. */
+    /** The counting model. It also serves as its own API object, which the tests do not use. */
     private record Ledger(Bug bug, TreeMap<Long, Long> shared) implements Model {
         @Override
         public Object api() {
@@ -96,7 +96,10 @@ class LedgerModelContractTest extends AbstractionContract {
         }
     }
 
-    /** Counts. If it keeps what it borrowed, it reads the last payload only when it writes its snapshot. */
+    /**
+     * A state machine that counts how often each payload value occurs. With the planted bug {@code keeps}, it retains
+     * the last entry's borrowed payload and reads it later, when it takes a snapshot.
+     */
     private static final class Machine implements StateMachine {
         private final boolean keeps;
         private final TreeMap<Long, Long> counts;

@@ -10,7 +10,10 @@ import org.consort.testkit.check.MemoryOrder.Operation;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Histories of a shared memory: correct ones, and some that no memory may have. */
+/**
+ * Tests the {@code MemoryOrder} checker with correct histories of a shared memory, and with histories that violate its
+ * consistency guarantees.
+ */
 class MemoryOrderTest {
 
     private static final Optional<Long> NONE = Optional.empty();

@@ -31,7 +31,10 @@ import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Each property catches its planted bug, and reports nothing for correct runs. */
+/**
+ * Tests that each checked property catches the protocol bug that was planted for it, and reports no violation for
+ * correct runs.
+ */
 @Tag("full")
 class PlantedBugTest {
 
@@ -160,7 +163,10 @@ class PlantedBugTest {
         throw new AssertionError("no seed shows " + bug);
     }
 
-    /** The bug shows within some seeds as a violation of this very property. */
+    /**
+     * Asserts that the planted bug causes a violation of the given property for at least one of the first
+     * {@code MAX_SEEDS} seeds.
+     */
     private static void catches(Property property, Bug bug) {
         Optional<String> violation = firstFailure(bug, property);
         assertTrue(violation.isPresent(), property.getClass().getSimpleName() + " does not catch " + bug);

@@ -24,7 +24,10 @@ import org.consort.testkit.sim.Schedule;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Properties of what a host does, shown on a good history in which one event is falsified. */
+/**
+ * Tests the checkers for the host's guarantees. The tests take the history of a correct run and falsify one kind of
+ * event in it.
+ */
 class PlantedHistoryTest {
 
     private History good = new History(new History.Rules(true, false));
@@ -115,7 +118,7 @@ class PlantedHistoryTest {
         assertTrue(found.startsWith("OutcomeTruth"), found);
     }
 
-    /** So a part of a run may be checked by itself. */
+    /** This property allows a prefix of a run to be checked on its own. */
     @Test
     void prefixes_of_a_correct_history_have_no_violations() {
         History part = new History(good.rules());

@@ -51,12 +51,17 @@ import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node: takes part in groups, each under its own name, over shared transports. Thread-safe. */
+/**
+ * The host's implementation of {@code Node}, and the entry point of the host. It checks the settings of each group that
+ * it joins, creates a {@code HostedGroup} for it, and leaves all groups when it is closed. The groups have distinct
+ * names and share the node's transports. The static methods give a container, such as the OSGi runtime, access to
+ * operations on a group that are not part of the public API. Thread-safe.
+ */
 public final class ConsortNode implements Node {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsortNode.class);
     private static final long CLOSE_NANOS = 5_000_000_000L;
-    /** How long a node that closes waits for the files with its state. */
+    /** How long a closing node waits for its state to be saved, for example to rescue files. */
     public static final long SAVE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
     private final NodeSettings settings;
@@ -65,7 +70,10 @@ public final class ConsortNode implements Node {
     private final NodeMemory memory;
     private final Map<String, HostedGroup> groups = new TreeMap<>();
 
-    /** Of the groups that this node has left. They are written on daemon threads, and may be the only copies. */
+    /**
+     * Completes when the rescue files of the groups that this node has left are written. The node waits for them when
+     * it closes, because they are written on daemon threads and may be the only copies of the state.
+     */
     private volatile CompletableFuture<Void> rescueFiles = CompletableFuture.completedFuture(null);
 
     /** The groups that this node has left, and whose rescue files are not on disk yet. */
@@ -106,9 +114,9 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Like {@link #join}, but the protocol in the settings need not be installed, because the group may have another
-     * protocol by now. Without that protocol, this node does not bootstrap the group. The modules must be
-     * {@linkplain ModuleRegistry#isDynamic dynamic}.
+     * Joins a group like {@link #join}, but the protocol in the settings need not be installed, because the group may
+     * have changed to another protocol. Without the configured protocol, this node does not bootstrap the group. The
+     * modules must be {@linkplain ModuleRegistry#isDynamic dynamic}.
      */
     public Group joinWithAnyProtocol(GroupSettings group) {
         return join(group, () -> request(group, modules.protocol(group.protocol())));
@@ -120,7 +128,8 @@ public final class ConsortNode implements Node {
             if (closed) {
                 throw new IllegalStateException("node " + name() + " is closed");
             }
-            // A listener is notified of the state LEFT before the group is removed here.
+            // Listeners are notified of the state LEFT before the group is removed from the map, so a group in that
+            // state must not prevent a new join.
             if (group(group.name())
                     .filter(known -> known.state() != Group.State.LEFT)
                     .isPresent()) {
@@ -144,8 +153,8 @@ public final class ConsortNode implements Node {
     /**
      * Checks new settings for a group as {@link #join} does, without joining.
      *
-     * @throws IllegalArgumentException if they are invalid, name a module that is not installed, or omit a model of the
-     *     group
+     * @throws IllegalArgumentException if the settings are invalid, name a module that is not installed, or omit a
+     *     model of the group
      */
     public void validate(GroupSettings next, Group group) {
         Request request = request(next, Optional.of(protocol(next, modules)));
@@ -180,9 +189,10 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Finds the configured protocol. Without it, its settings would seem to be unknown.
+     * Returns the factory of the configured protocol. A missing protocol is reported here, because its settings would
+     * otherwise be misreported as unknown settings.
      *
-     * @throws IllegalArgumentException if it is not installed
+     * @throws IllegalArgumentException if the protocol is not installed
      */
     static ProtocolFactory protocol(GroupSettings asked, ModuleRegistry modules) {
         return modules.protocol(asked.protocol())
@@ -192,10 +202,10 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Checks that this node could bootstrap the group, so that a typing error is found now, and not when all other
-     * nodes are down.
+     * Checks that this node could bootstrap the group with the given protocol settings. A typing error is thus found
+     * now, and not only when all other nodes are down and this node has to bootstrap the group.
      *
-     * @throws IllegalArgumentException if the protocol refuses its settings
+     * @throws IllegalArgumentException if the protocol rejects its settings
      */
     static void checkProtocol(GroupSettings asked, HostSettings checked, ProtocolFactory factory) {
         Member bootstrapNode = new Member(0, new MemberId("first", 1), Map.of(), Map.of());
@@ -216,7 +226,7 @@ public final class ConsortNode implements Node {
             List<ModelFactory> own,
             Protection protection) {}
 
-    /** A group's security, and the counters that it reports to. */
+    /** A group's security state, and the counters in which it records forged frames. */
     private record Protection(GroupCounters counters, GroupSecurity security) {}
 
     private GroupContext context(Request request, NodeMemory.GroupMemory part) {
@@ -313,7 +323,8 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * The APIs of the models that a group has, by type. The objects stay the same for as long as the group exists.
+     * Returns the API objects of a group's models, by API type. The objects stay the same for as long as the group
+     * exists.
      *
      * @throws IllegalArgumentException if the group does not belong to a node of this host
      */
@@ -325,43 +336,50 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * What a container needs to end one user of a group, such as a bundle.
+     * The facilities of a group that a container needs to shut down one user of the group, such as a bundle, while the
+     * node stays in the group.
      *
-     * @param callbacks runs tasks in order with the calls of the group's listeners
+     * @param callbacks runs tasks in sequence with the calls to the group's listeners
      * @param leaveGrace the setting {@code leave.grace.ms}
      */
     public record GroupRuntime(Environment environment, Executor callbacks, Duration leaveGrace) {}
 
     /**
-     * Applies the security settings to a running member, if they are a step of a transition to a stronger level, or
-     * only name other members, operators or another file of secrets. Ignores all other settings.
+     * Applies new security settings to a running member, if they are a step of a transition to a stronger level, or if
+     * they only change the allowed members, the operators or the secrets file. Ignores all settings that do not concern
+     * security.
      *
-     * @return false if nothing was changed, because the node has to rejoin with these security settings
-     * @throws IllegalArgumentException if the settings or the file of secrets are invalid
+     * @return false if nothing was changed, because the new security settings require the node to rejoin
+     * @throws IllegalArgumentException if the settings or the secrets file are invalid
      */
     public static boolean tightenSecurity(Group group, GroupSettings next) {
         return ((HostedGroup) group).tightenSecurity(next);
     }
 
-    /** Tells a group which transport its configuration names now. If that transport has TLS, all links need TLS. */
+    /**
+     * Sets the transport that the group's configuration currently names. If that transport uses TLS, all links of the
+     * group must use TLS.
+     */
     public static void setConfiguredTransport(Group group, String name, Transport transport) {
         ((HostedGroup) group).context().security().setConfiguredTransport(name, transport);
     }
 
-    /** Raises or clears the condition that the configured security settings are not in effect. */
+    /**
+     * Raises or clears the status condition which reports that the configured security settings are not in effect yet.
+     */
     public static void setSecurityEditPending(Group group, boolean isPending) {
         ((HostedGroup) group).context().security().setEditPending(isPending);
     }
 
     /**
-     * Raises a condition of the group's container, or clears it if the message is empty. The status has it while this
-     * node is active.
+     * Raises a status condition on behalf of the group's container, or clears the condition if the message is empty.
+     * The group's status includes the condition only while this node is active.
      */
     public static void setCondition(Group group, Group.Condition.Kind kind, String message) {
         ((HostedGroup) group).setContainerCondition(kind, message);
     }
 
-    /** The runtime of a group that runs in this host. */
+    /** Returns the runtime facilities of a group that runs in this host. */
     public static GroupRuntime runtime(Group group) {
         GroupContext context = ((HostedGroup) group).context();
         return new GroupRuntime(
@@ -371,8 +389,8 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * If this node has left the group because its log or backup has a model that is not installed, the name of that
-     * model.
+     * Returns the name of the missing model, if this node has left the group because its log or backup needs a model
+     * that is not installed. Otherwise returns empty.
      */
     public static Optional<String> missingModel(Group group) {
         return group instanceof HostedGroup hosted && group.state() == Group.State.LEFT
@@ -381,8 +399,8 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Sets the action that runs on the group's thread when its {@link #models(Group) models} may have changed. It must
-     * not block.
+     * Sets the action that runs on the group's thread whenever the group's {@link #models(Group) models} may have
+     * changed. The action must not block.
      */
     public static void onModelsChanged(Group group, Runnable action) {
         if (group instanceof HostedGroup hosted) {
@@ -391,20 +409,23 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Moves a group to the preferred versions of the modules that are installed now. Call it after every change of the
-     * registry. It does not block, and needless calls do no harm.
+     * Switches a group to the preferred versions of the modules that are installed now. Call this method after every
+     * change of the module registry. It does not block, and redundant calls are harmless.
      *
-     * @return false if the group can't continue in place, so that the node has to leave the group and join it again
+     * @return a future of false if the modules can't be switched in place, so that the node has to leave the group and
+     *     join it again
      */
     public static CompletableFuture<Boolean> reconcileModules(Group group) {
         return ((HostedGroup) group).updates().reconcile();
     }
 
     /**
-     * Takes the first half of {@link #reconcileModules}, for a caller that must not stop a bundle while the group uses
-     * its classes. The module must have been removed from the registry, or be a model that was passed to {@link #join}.
+     * Makes a group stop using a module, which is the first half of {@link #reconcileModules}. It is meant for a caller
+     * that must not stop a bundle while the group uses the bundle's classes. The module must have been removed from the
+     * registry, or be a model that was passed to {@link #join}.
      *
-     * @return true when the group keeps nothing of the module; false if the node has to leave the group first
+     * @return a future of true once the group no longer references the module, or of false if the node has to leave the
+     *     group first
      */
     public static CompletableFuture<Boolean> releaseModule(Group group, Object module) {
         return ((HostedGroup) group).updates().release(module);
@@ -413,7 +434,7 @@ public final class ConsortNode implements Node {
     /**
      * Changes the seeds of a group that this node is in, or is joining.
      *
-     * @throws IllegalArgumentException if one of them is not a valid address
+     * @throws IllegalArgumentException if one of the seeds is not a valid address
      */
     public static void seeds(Group group, List<String> seeds) {
         SeedSources.syntaxError(seeds).ifPresent(fault -> {
@@ -425,14 +446,17 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Whether the group's data may be lost if this node leaves now: it is in memory, and no other member in reach has
-     * it. May wait for the group's thread.
+     * Returns true if the group's data may be lost if this node leaves now, because the data is only in memory and no
+     * other reachable member has it. May wait for the group's thread.
      */
     public static boolean hasLastCopy(Group group) {
         return group instanceof HostedGroup hosted && hosted.hasLastCopy();
     }
 
-    /** Whether this node's member is leaving by itself, to join again with the group's state. Group's thread. */
+    /**
+     * Returns true if this node's member is leaving on its own initiative, in order to rejoin and receive the group's
+     * state again. Must be called on the group's thread.
+     */
     public static boolean isLeavingToRejoin(Group group) {
         return group instanceof HostedGroup hosted
                 && hosted.local().filter(member -> member.context().isEjected()).isPresent();
@@ -444,11 +468,11 @@ public final class ConsortNode implements Node {
     }
 
     /**
-     * Leaves a group because the code that runs it is about to be restarted. The state of a group in memory goes to
-     * {@link Environment#suspendedGroups}. The next node that joins the group from there continues as if this one had
-     * only rejoined.
+     * Leaves a group because the code that runs the group is about to be restarted. The state of an in-memory group is
+     * handed over to {@link Environment#suspendedGroups}. The next node that joins the group in that environment takes
+     * the state over, and continues as after an ordinary rejoin.
      *
-     * @return completes when the node has left, and the state is there
+     * @return a future that completes when the node has left and the state has been handed over
      */
     public static CompletableFuture<Void> suspend(Group group) {
         return group instanceof HostedGroup hosted ? hosted.suspend() : group.leave();
@@ -459,18 +483,19 @@ public final class ConsortNode implements Node {
         close(HostedGroup::suspend);
     }
 
-    /** Closes this node when the JVM shuts down, unless it is closed by then. */
+    /** Registers a shutdown hook that closes this node when the JVM exits, unless the node is closed by then. */
     void closeAtExit() {
         Thread hook = new Thread(() -> close(HostedGroup::leaveAtExit), "consort-" + name() + "-shutdown");
         try {
             Runtime.getRuntime().addShutdownHook(hook);
             shutdownHook = Optional.of(hook);
         } catch (IllegalStateException isShuttingDown) {
-            // Another hook has started this node, and has to close it.
+            // The JVM is already shutting down, so another shutdown hook has started this node. That hook has to close
+            // it.
         }
     }
 
-    /** How long {@link Group#leave} can take. */
+    /** Returns the maximum time that {@link Group#leave} can take. */
     public static long leaveLimitNanos(Group group) {
         return group instanceof HostedGroup hosted ? hosted.leaveLimitNanos() + CLOSE_NANOS / 5 : CLOSE_NANOS;
     }
@@ -496,7 +521,8 @@ public final class ConsortNode implements Node {
             }
         }
         for (HostedGroup group : failed) {
-            // Only its rescue files are awaited: its callback thread may be blocked.
+            // The node has already left this group. Only the group's rescue files are awaited, because its callback
+            // thread may be blocked.
             var unused = end.apply(group);
         }
         for (HostedGroup group : joined) {
@@ -506,7 +532,7 @@ public final class ConsortNode implements Node {
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(leaving.toArray(new CompletableFuture<?>[0]));
         if (isInCallback) {
-            // The group is left only after this callback.
+            // Leaving completes only after the current callback has returned, so waiting here would block it.
             long limit = limitNanos;
             environment.runWhenIdle(() -> close(all, limit));
         } else {
@@ -527,7 +553,7 @@ public final class ConsortNode implements Node {
         try {
             shutdownHook.ifPresent(Runtime.getRuntime()::removeShutdownHook);
         } catch (IllegalStateException isShuttingDown) {
-            // The hook has started, and closing twice does no harm.
+            // The JVM is already shutting down and the hook has started. Closing the node twice is harmless.
         }
     }
 }

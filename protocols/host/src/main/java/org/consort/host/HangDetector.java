@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The watchdog of one member: reports a protocol that blocks the group's thread, and then gives up that thread. One
- * thread checks, and any may read.
+ * The watchdog of one member. It samples the group's thread once a second and reports a protocol that blocks the
+ * thread. If the protocol stays blocked, the watchdog abandons the thread. Only one thread may take samples, but any
+ * thread may read the result.
  */
 final class HangDetector {
 
@@ -24,7 +25,10 @@ final class HangDetector {
 
     static final long INTERVAL_NANOS = 1_000_000_000L;
 
-    /** Samples are counted instead of time, because the whole process may have been paused. */
+    /**
+     * The number of consecutive blocked samples after which a hang is reported. Samples are counted instead of elapsed
+     * time, because the whole process may have been paused.
+     */
     private static final int REPORT_SAMPLES = 3;
 
     private final String group;
@@ -39,7 +43,10 @@ final class HangDetector {
         this.abandonSamples = Math.max(2 * REPORT_SAMPLES, suspicionNanos / INTERVAL_NANOS);
     }
 
-    /** Takes one sample. */
+    /**
+     * Samples whether the group's thread is stuck in a protocol call. After enough consecutive samples, reports the
+     * hang, and later abandons the thread.
+     */
     void check(ProtocolGuard guard, Supplier<StackTraceElement[]> threadStack, Consumer<ProtocolFactory> abandon) {
         if (samples < abandonSamples) {
             stuck = guard.sample();
@@ -74,17 +81,23 @@ final class HangDetector {
         hang = Optional.of(why);
     }
 
-    /** The message for operators, while the thread hangs. */
+    /** Returns a description of the hang for operators, or empty if the group's thread does not hang. */
     Optional<String> hang() {
         return hang;
     }
 
-    /** Corrects the state that the group's thread reported last. */
+    /**
+     * Returns the state that the group's thread reported last, but {@code BLOCKED} instead of {@code ACTIVE} while that
+     * thread hangs.
+     */
     State correct(State reported) {
         return reported == State.ACTIVE && hang.isPresent() ? State.BLOCKED : reported;
     }
 
-    /** Corrects the status that the group's thread reported last. */
+    /**
+     * Returns the status that the group's thread reported last. While that thread hangs, the state and the conditions
+     * are adjusted to show the hang.
+     */
     Group.Status correct(Group.Status reported) {
         return hang.map(why -> reported.withState(
                         correct(reported.state()),

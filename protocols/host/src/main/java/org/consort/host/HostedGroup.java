@@ -71,8 +71,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The {@link Group} that users hold. It outlives the incarnations of this node's member. Any thread; what members
- * report comes from the group's thread.
+ * The implementation of the {@link Group} that applications hold. It creates a {@code LocalMember} for each incarnation
+ * of this node's member, forwards the application's calls to the current one, and rejoins or leaves when that member
+ * ends. It owns everything that outlives an incarnation, such as the model APIs and the retained state. Applications
+ * may call it from any thread; the member calls it from the group's thread.
  */
 final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owner, GroupMessenger.Owner {
 
@@ -80,7 +82,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     private static final long RETRY_NANOS = 100_000_000L;
 
-    /** If a model hangs, the others are handed over before the closing node stops waiting. */
+    /**
+     * How long the pending rescue files are awaited. It is shorter than the wait of a closing node, so that if one
+     * model hangs, the state of the other models is still handed over in time.
+     */
     private static final long RESCUE_NANOS = ConsortNode.SAVE_NANOS * 9 / 10;
 
     private final GroupContext groupContext;
@@ -95,7 +100,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     private final Consumer<HostedGroup> whenLeft;
 
     private final CompletableFuture<Void> left;
-    /** Like {@link #left}, but does not need the callback thread. */
+    /**
+     * Completes when this node has left the group and closed its files. Unlike {@link #left}, it does not depend on the
+     * callback thread.
+     */
     private final CompletableFuture<Void> filesClosed = new CompletableFuture<>();
 
     private final LeaveGrace grace;
@@ -149,7 +157,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         this.updates = new BundleUpdates(groupContext, models, retained, () -> local().map(LocalMember::updates));
     }
 
-    /** Starts the first member. */
+    /** Starts joining the group, with the first incarnation of this node's member. */
     void begin() {
         rescue.list();
         securityRefresher.start();
@@ -160,7 +168,8 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     }
 
     private void checkForHang(LocalMember member, HangDetector detector) {
-        // Rounded, so that the checks of many groups wake the thread together.
+        // The time of the next check is rounded, so that the checks of many groups share one wake-up of the timer
+        // thread.
         long earlyNanos = Math.floorMod(member.context().now(), HangDetector.INTERVAL_NANOS / 8);
         groupContext.environment().after(HangDetector.INTERVAL_NANOS - earlyNanos, () -> {
             if (local == member) {
@@ -170,10 +179,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         });
     }
 
-    /** The identity of a node's next member. Its incarnation is greater than {@code after}. */
+    /** Returns the identity of a node's next member. Its incarnation number is greater than {@code after}. */
     static MemberId nextIdentity(String node, long after, Environment environment) {
-        // If the clock was set back and the disk is full, this node does not know its last incarnations: random numbers
-        // keep it from using one of them again.
+        // If the clock was set back and the disk is full, this node has no record of its latest incarnation numbers.
+        // The random offset keeps it from reusing one of them.
         long drawn = environment.timeBasedId();
         long random = drawn & 0xffff;
         return new MemberId(node, Math.max(after + 1 + random, drawn));
@@ -199,14 +208,15 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
             if (open == null || groupContext.security().refusal(on, open).isPresent()) {
                 status.setTransport(groupContext.requestedSettings().transport());
             }
-            // Most often, the channel of the previous incarnation is not quite closed yet.
+            // The usual cause is that the channel of the previous incarnation is not completely closed yet, so this is
+            // retried.
             status.state(State.JOINING, "the transport can't open a channel: " + e.getMessage() + "; trying again");
             LOG.info("group={} member={} can't open a channel, retrying: {}", name(), self(), e.toString());
             groupContext.environment().after(RETRY_NANOS, () -> openMember(learned));
         }
     }
 
-    // ---- what a member reports
+    // ---- calls from the current member
 
     @Override
     public Group group() {
@@ -284,7 +294,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         }
         status.state(State.LEFT, why);
         if (request() == Request.SUSPEND) {
-            // Also waits for a log's first snapshot.
+            // The handover also waits for the first snapshot of a durable log.
             saved = retained.suspend(rescue::takeSpooled);
         }
         retained.discard();
@@ -295,7 +305,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     }
 
     private void closeFiles(String why) {
-        // Another node with this name can open the files when the last one is written.
+        // Closing is queued behind the pending writes. Afterwards, another node with the same name can open the files.
         groupContext.executors().storage().execute(() -> {
             groupContext.disk().close();
             filesClosed.complete(null);
@@ -308,7 +318,8 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
                             .completeExceptionally(new NotExecutedException(
                                     Outcome.Reason.NOT_A_MEMBER, "group " + name() + ": " + why));
                     left.complete(null);
-                    // A node that has failed keeps trying to write its rescue file.
+                    // A node that has failed keeps trying to write its rescue file, so the executors stay open until
+                    // then.
                     rescue.settled().thenRun(groupContext.executors()::close);
                 }));
     }
@@ -351,7 +362,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         return Objects.requireNonNull(request.get());
     }
 
-    /** Completes when the state that this node has saved so far is on disk, handed over, or given up. */
+    /**
+     * Returns a future that completes when all state that this node has saved so far is on disk, handed over to the
+     * next node, or given up.
+     */
     CompletableFuture<Void> written() {
         return CompletableFuture.allOf(saved, request() == Request.SUSPEND ? rescue.settled() : rescue.written());
     }
@@ -361,7 +375,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         return rescue;
     }
 
-    /** How long leaving may take at most. */
+    /** Returns the maximum time that leaving the group can take. */
     long leaveLimitNanos() {
         var timing = groupContext.settings().timing();
         return timing.leaveGraceNanos() + timing.leaveCheckpointNanos() + stopLimitNanos();
@@ -376,12 +390,12 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         return groupContext.executors().callbacks();
     }
 
-    /** Whether a callback of this group calls this method. */
+    /** Returns true if the caller is running in a callback of this group. */
     boolean isInCallback() {
         return callbacks().isCurrentThread();
     }
 
-    // ---- what users call
+    // ---- calls from applications
 
     @Override
     public String name() {
@@ -670,7 +684,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         return left.thenCompose(done -> rescue.settled());
     }
 
-    /** Leaves, but does not wait for callbacks: one of them may be the caller of {@link System#exit}. */
+    /**
+     * Leaves the group at JVM shutdown. The returned future does not wait for callbacks, because a callback may be
+     * blocked in {@link System#exit}.
+     */
     CompletableFuture<Void> leaveAtExit() {
         leave();
         return filesClosed;
@@ -684,7 +701,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         });
     }
 
-    /** Each rescue file gets one attempt. What is still not on disk then goes to the next node, or is given up. */
+    /**
+     * Finishes the pending rescue files after this node has left. Each file gets one attempt. State that is still not
+     * on disk afterwards is handed over to the next node if this node is being suspended, and is otherwise given up.
+     */
     private void endRescue() {
         if (rescue.settled().isDone()) {
             return;
@@ -692,7 +712,8 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         CompletableFuture<Void> tried = rescue.written().copy();
         Registration limit = groupContext.environment().after(RESCUE_NANOS, () -> tried.complete(null));
         tried.thenRun(limit::close);
-        // Once the file is written, the executors are closed, and the handover may never run.
+        // The handover waits only for the first attempt, because the executors are closed once the file is written, and
+        // a later handover might never run.
         (request() == Request.SUSPEND ? tried.thenCompose(done -> retained.handOver(rescue::takePending)) : tried)
                 .thenRun(rescue::giveUp);
     }
@@ -707,7 +728,8 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         if (of != null) {
             of.context().execute(() -> how.accept(of));
         }
-        // The transport may have been removed together with the thread that would leave gracefully.
+        // Ends the member anyway after a timeout, because the transport may have been removed, and with it the group's
+        // thread that would leave gracefully.
         groupContext
                 .environment()
                 .after(stopLimitNanos(), () -> abandon("left without a response from the group's thread"));

@@ -6,7 +6,10 @@ import org.consort.Group;
 import org.consort.host.base.runtime.Environment;
 import org.slf4j.LoggerFactory;
 
-/** Prints why a node waits for its group, where there is no SLF4J provider and therefore no log. */
+/**
+ * Periodically prints why a node is still waiting to join its group. It is used only if there is no SLF4J provider,
+ * because the reason would then not appear in any log.
+ */
 final class JoinReminder {
 
     private static final long FIRST_SECONDS = 10;
@@ -22,7 +25,7 @@ final class JoinReminder {
         this.out = out;
     }
 
-    /** Whether SLF4J drops everything. */
+    /** Returns true if there is no SLF4J provider, so that all log messages are discarded. */
     static boolean isNeeded() {
         return LoggerFactory.getILoggerFactory().getClass().getSimpleName().equals("NOPLoggerFactory");
     }

@@ -57,7 +57,10 @@ public final class JvmNodeFactory implements NodeFactory {
         ConsortNode.checkProtocol(group, HostSettings.of(group, prefixes), protocol);
     }
 
-    /** A directory that only this user can change. Any user could have created one with this name. */
+    /**
+     * Returns a data directory under the system's temporary directory, and checks that only the current user can modify
+     * it. The check is needed because any user could have created a directory with that name.
+     */
     private static Path temporaryDirectory() {
         Path directory = Path.of(System.getProperty("java.io.tmpdir"), "consort-" + System.getProperty("user.name"));
         try {

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first phase of a graceful leave, in which the application ends its work. See
- * {@link org.consort.Group#delayLeave}. Thread-safe.
+ * The first phase of a graceful leave: it notifies the application, and waits for a limited time until the application
+ * has finished its work. See {@link org.consort.Group#delayLeave}. Thread-safe.
  */
 public final class LeaveGrace {
 
@@ -43,9 +43,9 @@ public final class LeaveGrace {
     }
 
     /**
-     * Creates the phase of a user that ends while its node stays.
+     * Creates a grace period for one user of a group, such as a bundle, that stops while the node stays in the group.
      *
-     * @param refusal the message for work that starts too late
+     * @param refusal the error message for work that starts after the grace period has begun
      */
     public LeaveGrace(String refusal, Environment environment, Duration limit, Runnable onTimeout) {
         this.refusal = refusal;
@@ -61,7 +61,8 @@ public final class LeaveGrace {
             delays.remove(key);
             endIfIdle();
         };
-        // In this order, either this call sees the leave, or the leave sees this call.
+        // The delay is registered before the flag is read. So if a leave begins concurrently, either this call sees the
+        // flag, or the leave sees the delay.
         delays.put(key, requireNonNull(onLeave, "onLeave"));
         if (hasBegun.get()) {
             registration.close();
@@ -70,7 +71,10 @@ public final class LeaveGrace {
         return registration;
     }
 
-    /** Begins the phase, unless it has begun. The future completes at its end. */
+    /**
+     * Begins the grace period, unless it has already begun. The future completes when all delays are closed or the time
+     * limit has passed.
+     */
     public CompletableFuture<Void> begin() {
         if (hasBegun.compareAndSet(false, true)) {
             delays.values().forEach(this::call);
@@ -91,7 +95,7 @@ public final class LeaveGrace {
     }
 
     private void endIfIdle() {
-        // isEmpty is only an estimate while other threads change the map.
+        // Uses an iterator, because isEmpty is only an estimate while other threads change the map.
         if (hasBegun.get() && !delays.keySet().iterator().hasNext()) {
             over.complete(null);
         }

@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The second phase of a graceful leave, after {@link LeaveGrace}: the models {@linkplain StateMachine#prepareToLeave
- * prepare for it}. Thread-safe.
+ * The second phase of a graceful leave, after {@link LeaveGrace}: it lets the models
+ * {@linkplain StateMachine#prepareToLeave prepare to leave}, for example by writing checkpoints, and waits for them for
+ * a limited time. Thread-safe.
  */
 final class ModelDeparture {
 
@@ -25,7 +26,10 @@ final class ModelDeparture {
     private final AtomicBoolean hasBegun = new AtomicBoolean();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
-    /** Begins the phase for the current member, unless it has begun. The future completes at its end. */
+    /**
+     * Begins this phase for the current member, unless it has already begun. The future completes when all models are
+     * prepared or the time limit has passed.
+     */
     CompletableFuture<Void> begin(MemberContext context, GroupState state) {
         if (hasBegun.compareAndSet(false, true)) {
             prepare(context, context.isServing() ? state.machines().all() : List.of());
@@ -36,7 +40,7 @@ final class ModelDeparture {
     private void prepare(MemberContext context, List<StateMachineLookup.Model> models) {
         Map<String, CompletableFuture<?>> prepared = new TreeMap<>();
         for (StateMachineLookup.Model model : models) {
-            // The node has to leave even after a failure, which is no worse than a crash.
+            // The node has to leave even if a model fails to prepare. That is no worse than a crash.
             prepared.put(model.name(), prepare(model.machine()).exceptionally(failure -> {
                 LOG.warn(
                         "CONSORT-H129 group={} this node leaves although model '{}' has not finished its checkpoints",

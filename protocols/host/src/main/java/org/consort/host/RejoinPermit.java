@@ -12,8 +12,9 @@ import org.consort.Outcome;
 import org.consort.View;
 
 /**
- * Lets one member at a time leave in order to rejoin. If all were reconfigured at once, the group would otherwise stop
- * serving. Every member grants the permit, so it outlasts the death of any. It ends when its holder is out of the view.
+ * A distributed permit that lets only one member at a time leave the group in order to rejoin. Without it, the group
+ * would stop serving if all members were reconfigured at once. Every member has to grant the permit, so the permit
+ * survives the crash of any member. It is released when its holder is no longer in the view.
  */
 public final class RejoinPermit {
 
@@ -27,15 +28,18 @@ public final class RejoinPermit {
         this.group = group;
     }
 
-    /** Answers requests for as long as this node has the group. */
+    /** Registers the receiver that answers permit requests, for as long as this node takes part in the group. */
     static void serve(Group group) {
         group.subject(SUBJECT).registerReceiver(new RejoinPermit(group)::answer);
     }
 
-    /** Completes with true if this member may leave. Otherwise, ask again in the next view. */
+    /**
+     * Requests the permit from all members. The future completes with true if this member may leave. Otherwise the
+     * caller should try again in the next view.
+     */
     public static CompletableFuture<Boolean> request(Group group) {
         CompletableFuture<Boolean> granted = CompletableFuture.completedFuture(true);
-        // In the order of the view, so that two requests can't block each other.
+        // The members are asked one by one in the order of the view, so that two concurrent requests can't deadlock.
         for (Member member : group.view().members()) {
             granted = granted.thenCompose(soFar -> soFar
                     ? Outcome.of(group.subject(SUBJECT).to(member).ask(ByteBuffer.allocate(0), TIMEOUT))

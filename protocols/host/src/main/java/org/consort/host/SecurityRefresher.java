@@ -8,8 +8,9 @@ import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.security.GroupSecurity;
 
 /**
- * Calls {@link GroupSecurity#refresh} periodically. It has an executor of its own, so that a slow file system delays
- * nothing else, and busy workers don't delay the revocation of a secret. Thread-safe.
+ * Calls {@link GroupSecurity#refresh} periodically, so that changes of the group's secrets take effect. It has its own
+ * executor, so that a slow file system delays nothing else, and busy workers don't delay the revocation of a secret.
+ * Thread-safe.
  */
 final class SecurityRefresher {
 
@@ -28,7 +29,7 @@ final class SecurityRefresher {
         this.environment = environment;
     }
 
-    /** Refreshes at once, and periodically from then on. Does nothing at level {@code none}. */
+    /** Refreshes the secrets now, and periodically from then on. Does nothing at security level {@code none}. */
     synchronized void start() {
         if (isClosed || security.settings().level() == SecurityLevel.NONE) {
             return;

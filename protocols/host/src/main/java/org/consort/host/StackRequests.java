@@ -14,8 +14,9 @@ import org.consort.host.member.LocalMember;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of the stack, the voters and the version levels that users of this node have requested and that have no
- * outcome yet. Each gets one, whichever incarnation it was requested in. Any thread.
+ * Tracks the pending administrative requests of this node's users: changes of the stack, the voters and the version
+ * levels. It guarantees that every request completes with an outcome, even if the incarnation of the member that
+ * received it ends. May be called from any thread.
  */
 final class StackRequests {
 
@@ -30,7 +31,7 @@ final class StackRequests {
         <T> CompletableFuture<T> create();
     }
 
-    /** The current member; null if there is none. */
+    /** Supplies this node's current member, or null if there is none. */
     interface Now {
         @Nullable
         LocalMember local();
@@ -42,7 +43,7 @@ final class StackRequests {
         this.futures = futures;
     }
 
-    /** Asks the current member to change the stack to this one. */
+    /** Validates the wanted stack, and asks the current member to change to it. */
     CompletableFuture<Outcome<StackChangeResult>> ask(
             ProtocolStack wanted,
             Now now,
@@ -69,7 +70,7 @@ final class StackRequests {
         CompletableFuture<Outcome<T>> outcome = futures.create();
         LocalMember of = now.local();
         if (of == null) {
-            // At once: a group that was left has no callbacks any more.
+            // Completes on the calling thread, because a group that this node has left no longer runs callbacks.
             outcome.complete(new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, outside(why.get())));
             return outcome;
         }
@@ -78,14 +79,14 @@ final class StackRequests {
         outcome.whenComplete((done, failure) -> open.remove(giveUp));
         of.context().execute(() -> request.accept(of, outcome));
         if (now.local() != of) {
-            // The member is ending or has ended. Its open requests may have been answered before this one was among
-            // them.
+            // The member is ending or has ended. It may have failed the pending requests before this request was added
+            // to them.
             giveUp.accept(why.get());
         }
         return outcome.copy();
     }
 
-    /** The member has ended. */
+    /** Completes all pending requests with an unknown outcome. Called when the member has ended. */
     void giveUp(String because) {
         open.forEach(each -> callbacks.accept(() -> each.accept(because)));
     }

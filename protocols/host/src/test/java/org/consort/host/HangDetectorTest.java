@@ -22,7 +22,9 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A hang is blamed on a protocol only if one of its calls neither returns nor delivers. */
+/**
+ * Tests that a hang is attributed to a protocol only if a call into the protocol neither returns nor delivers anything.
+ */
 class HangDetectorTest {
 
     private final ProtocolGuard guard = new ProtocolGuard((factory, cause) -> {});

@@ -20,7 +20,7 @@ class StackRequestsTest {
         assertTrue(((Outcome.NotExecuted<?>) outcome).detail().contains("left by its own wish"), outcome.toString());
     }
 
-    /** On the member's thread, such a stack would end the member. */
+    /** If such a stack reached the member's thread, it would make the member fail. */
     @Test
     void oversized_stack_description_is_rejected_before_it_reaches_the_member() {
         StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);

@@ -7,17 +7,18 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 
 /**
- * The message with which a leader replicates its log: the entries after a position, and the progress of the group.
+ * Raft's AppendEntries message, with which a leader replicates its log. It contains the entries after a position, and
+ * the progress of the group.
  *
  * @param prevPosition the position before the first entry
  * @param prevTerm the term of that position
- * @param committed the commit position, as far as the leader knows
- * @param held the last position that all members hold: entries up to it need not be kept
- * @param round the heartbeat round, which the answer repeats
- * @param stuck whether the leader can't commit
- * @param quiescent whether the leader sends no more heartbeats after this one
- * @param sentNanos when it was sent, by the leader's clock
- * @param unansweredNanos for how long the leader has waited for the answers of a quorum
+ * @param committed the leader's commit position
+ * @param held the last position that all members hold; entries up to this position need not be kept
+ * @param round the heartbeat round, which the follower echoes in its response
+ * @param stuck true if the leader is unable to commit
+ * @param quiescent true if the leader is going to send no more heartbeats after this message
+ * @param sentNanos the time at which the message was sent, by the leader's clock
+ * @param unansweredNanos how long the leader has been waiting for the responses of a quorum
  * @param terms the terms of the entries
  * @param contents the entries; blocks are borrowed from the frame's slab
  */
@@ -36,14 +37,15 @@ record AppendEntries(
         EntryContent[] contents) {
 
     /**
-     * Heartbeats queue behind a frame, and its entries are acknowledged together. So a longer one has only one block.
+     * The maximum size of a frame with several entries; a larger frame contains only one block. Frames are kept small
+     * because heartbeats queue behind them, and because the entries of a frame are acknowledged together.
      */
     static final int FRAME_BYTES = 8 << 10;
 
     private static final long UNANSWERED_LIMIT_NANOS = 3_600_000_000_000L;
     private static final int ENTRIES_LIMIT = 1 << 12;
 
-    /** The progress of the group. */
+    /** The header fields that the leader sends to every member, which describe the progress of the group. */
     record Marks(
             long committed,
             long held,
@@ -53,7 +55,10 @@ record AppendEntries(
             long nowNanos,
             long unansweredNanos) {}
 
-    /** Writes the next entries for a member, as many as fit, up to a position. Returns how many. */
+    /**
+     * Writes a message with the next entries for a member: as many as fit, up to the position {@code last}. Returns the
+     * number of entries written.
+     */
     static int write(Frame frame, RaftLog log, Progress to, long last, Marks marks) {
         int receiver = log.ordinalOf(to.id());
         long before = to.next() - 1;
@@ -77,7 +82,7 @@ record AppendEntries(
         return count;
     }
 
-    /** Reads a frame, and changes nothing. */
+    /** Decodes a message without changing any state. */
     static AppendEntries read(ByteReader in, RaftLog log, PendingBlocks pending, long committedHere) {
         long before = in.getCounter();
         long beforeTerm = in.getCounter();
@@ -114,7 +119,10 @@ record AppendEntries(
                 contents);
     }
 
-    /** A block of this member. A committed one may be released already, and is not needed any more. */
+    /**
+     * Reads a reference to one of this member's own blocks, which the leader sends by number only. If the entry is
+     * already committed here, the block may have been released, and a no-op is returned in its place.
+     */
     private static EntryContent own(ByteReader in, PendingBlocks pending, boolean needed) {
         long number = in.getCounter();
         Optional<Block> block = pending.find(number);
@@ -126,12 +134,15 @@ record AppendEntries(
         return contents.length;
     }
 
-    /** The content of an entry at this index of the group's log. */
+    /** Returns the content of the i-th entry, given the index at which that entry begins in the group's log. */
     EntryContent contentAt(int i, long index) {
         return at(contents[i], index);
     }
 
-    /** Adds the index of the group's log to the content that was read: views are sent without it. */
+    /**
+     * Sets the log index in a decoded view entry, because views are sent without their index. Other content is returned
+     * unchanged.
+     */
     static EntryContent at(EntryContent content, long index) {
         return content instanceof EntryContent.ViewEntry entry
                 ? new EntryContent.ViewEntry(at(entry.view(), index))

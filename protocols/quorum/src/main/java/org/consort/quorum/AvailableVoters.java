@@ -1,8 +1,8 @@
 package org.consort.quorum;
 
 /**
- * The voters that are not gone. This is no lambda: linking one for the first time would delay a group that waits for
- * its new leader.
+ * A predicate that selects the voters that are neither suspected nor dead. It is a class and not a lambda, because
+ * linking a lambda on first use would delay a group that is waiting for its new leader.
  */
 record AvailableVoters(VoterConfiguration config, CommitDelivery delivery) implements VotePredicate {
     @Override

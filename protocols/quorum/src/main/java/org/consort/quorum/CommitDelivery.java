@@ -7,7 +7,10 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.VoterSet;
 
-/** Delivers committed entries in order, and broadcast blocks as soon as they are seen. */
+/**
+ * Tracks this member's commit position, and delivers the committed entries of the Raft log to the host in order.
+ * Best-effort blocks are delivered earlier, as soon as this member first sees them.
+ */
 final class CommitDelivery {
 
     static final String LEFT = "this member left";
@@ -39,7 +42,7 @@ final class CommitDelivery {
         this.view = view;
     }
 
-    /** Starts after a position of the log, which the state has reached. */
+    /** Starts delivery after the given log base, whose position this member's state already includes. */
     void begin(LogBase after) {
         committed = after.position();
         delivered = committed;
@@ -56,14 +59,14 @@ final class CommitDelivery {
         }
     }
 
-    /** Whether the group is, or may be, at {@link VoterSet.Stage#BOOTSTRAPPING}. */
+    /** Returns true if the group is, or may be, at {@link VoterSet.Stage#BOOTSTRAPPING}. */
     boolean isBootstrapping() {
         return isBootstrapping;
     }
 
     /**
-     * Continues at the base of the log after a gap. Nothing is delivered any more, but this member still stores entries
-     * and votes.
+     * Makes this member a witness, which skips a gap and continues at the base of the log. A witness delivers nothing
+     * more, but it still stores entries and votes.
      */
     void becomeWitness() {
         isWitness = true;
@@ -72,17 +75,26 @@ final class CommitDelivery {
         enter(log.view());
     }
 
-    /** True if this member has skipped entries; see {@code docs/internals/adr/0039-joiners-vote-immediately.md}. */
+    /**
+     * Returns true if this member is a witness: it has skipped entries, so it only stores entries and votes. See
+     * {@code docs/internals/adr/0039-joiners-vote-immediately.md}.
+     */
     boolean isWitness() {
         return isWitness;
     }
 
-    /** False until a process that has restarted is in a view. */
+    /**
+     * Returns true if this process has been admitted to a view. For a process that has restarted from disk, this is
+     * false until a view contains it.
+     */
     boolean isMember() {
         return pending.ordinal() >= 0;
     }
 
-    /** Whether nobody should wait for a process. The host reports suspicions only to members. */
+    /**
+     * Returns true if the group should not wait for the given process. The host reports suspicions only to members of
+     * the view, so until this process is a member, it treats every process that it is not in contact with as gone.
+     */
     boolean isGone(MemberId process) {
         return isMember() ? status.isGone(process) : !binding.isReplica(process);
     }
@@ -97,7 +109,10 @@ final class CommitDelivery {
         return delivered;
     }
 
-    /** The last position that is delivered and also stable: this member needs no other for entries up to it. */
+    /**
+     * Returns the last position that is both delivered and stable on this member's disk. This member will never need to
+     * get the entries up to that position from another member.
+     */
     long kept() {
         return Math.min(delivered, durable.stable());
     }
@@ -107,7 +122,7 @@ final class CommitDelivery {
         return nextIndex - 1;
     }
 
-    /** The view this member is in. */
+    /** Returns the last view that this member has delivered. */
     View view() {
         return view;
     }
@@ -119,8 +134,9 @@ final class CommitDelivery {
     }
 
     /**
-     * An entry was appended to the log, committed or not. It may be seen again after a change of leader. A block whose
-     * origin joined with a later view waits until that view is entered.
+     * Called when an entry, committed or not, has been appended to the log. Delivers the entry if it is a new
+     * best-effort block of another member. The same entry may be appended again after a leader change. If the block's
+     * origin joined in a later view, delivery waits until that view is installed.
      */
     void onAppended(LogEntry entry) {
         if (entry.content() instanceof EntryContent.BlockEntry blockEntry
@@ -140,7 +156,7 @@ final class CommitDelivery {
         }
     }
 
-    /** Delivers everything that is committed. Returns true if there was anything. */
+    /** Delivers all committed entries that have not been delivered yet. Returns true if there were any. */
     boolean advance() {
         boolean any = false;
         while (delivered < committed && !host.isOut() && !host.isOver()) {

@@ -9,18 +9,19 @@ import org.consort.spi.protocol.GatedContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that this member keeps on disk, and how far it is stable (§3.8). With memory storage, everything is stable
- * at once. Nothing is stored before the first {@link #checkpoint}, which stores the whole state.
+ * Writes this member's persistent Raft state (term, vote and log) to disk, and tracks how much of it is stable (§3.8).
+ * With in-memory storage, everything counts as stable immediately. Nothing is stored before the first
+ * {@link #checkpoint}, which stores the whole state.
  */
 final class DurableState {
 
     /**
-     * How long the commit position waits for other records. On disk, it keeps the entries from being overwritten if
-     * other disks lose them.
+     * How long the write of a new commit position may be deferred, so that it can share a sync with other records. The
+     * commit position is stored because it protects committed entries from being overwritten if other disks lose them.
      */
     private static final long COMMIT_DELAY_NANOS = 100_000_000L;
 
-    /** The state that is stable once a sync completes. */
+    /** A disk sync in progress, with the state that will be stable once the sync completes. */
     private static final class PendingSync {
         final long token;
         final long term;
@@ -72,22 +73,20 @@ final class DurableState {
         return !durable || stableTermChanges == termChanges;
     }
 
-    /**
-     * False until the first checkpoint is stable. Until then, this member neither votes nor leads, and commits nothing.
-     */
+    /** Returns true once the first checkpoint is stable. Until then, this member does not vote, lead or commit. */
     boolean isBegun() {
         return !durable || stable >= 0;
     }
 
     /**
-     * How many bytes wait for the disk. That is not known before the first snapshot; until then, the host slows down
-     * the writes if the log gets long.
+     * Returns the number of bytes that are waiting to be written to disk. Returns 0 until the first snapshot is stable,
+     * because the number is not known before then. During that time, the host throttles writes if the log gets long.
      */
     long waitingBytes() {
         return isBegun() ? bytes - stableBytes : 0;
     }
 
-    /** Why the disk fails; empty if it works. */
+    /** Returns the reason why the disk is failing, or an empty string if the disk works. */
     String failureReason() {
         return failureReason;
     }
@@ -96,7 +95,7 @@ final class DurableState {
         failureReason = why;
     }
 
-    /** An entry was appended to the log. */
+    /** Stores a record for an entry that was appended to the log. */
     void appended(long position, LogEntry entry) {
         if (begun) {
             record.clear().putByte(LogRecords.ENTRY).putLong(position);
@@ -106,7 +105,7 @@ final class DurableState {
         }
     }
 
-    /** The log was truncated from this position on. */
+    /** Stores a record that the log was truncated from this position on. */
     void truncated(long from) {
         if (begun) {
             record.clear().putByte(LogRecords.CUT).putLong(from);
@@ -119,7 +118,7 @@ final class DurableState {
         }
     }
 
-    /** Stores everything that is needed to continue from what is delivered now. */
+    /** Stores all records that a restart needs in order to continue from the currently delivered state. */
     void checkpoint(TermState term, RaftLog log, CommitDelivery delivery) {
         LogBase base = log.baseAfter(log.held());
         LogRecords.head(
@@ -140,7 +139,10 @@ final class DurableState {
         }
     }
 
-    /** Continues with recovered state. All of it must be stable again before anything relies on it. */
+    /**
+     * Continues with the state that was recovered from disk. None of that state counts as stable until the next sync
+     * has completed.
+     */
     void resume(TermState term, long position) {
         begun = true;
         last = position;
@@ -149,7 +151,7 @@ final class DurableState {
         remember(term);
     }
 
-    /** A burst is over: starts to write all changes to disk. */
+    /** Starts to write all pending changes to disk. Called at the end of each burst. */
     void sync(TermState term, long committed, long nowNanos) {
         if (!begun) {
             return;
@@ -173,7 +175,7 @@ final class DurableState {
         }
     }
 
-    /** Like {@link #sync}, but the commit position does not wait. */
+    /** Like {@link #sync}, but writes the commit position immediately instead of deferring it. */
     void flush(TermState term, long committed) {
         sync(term, committed, Long.MAX_VALUE);
     }

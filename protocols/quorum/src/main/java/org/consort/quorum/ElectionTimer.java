@@ -8,18 +8,21 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Measures for how long the leader has been silent, and knows how long is too long. Pauses of this member do not count
- * as silence. The timeout is the host's response timeout, or more on a slow link, where heartbeats queue behind large
- * frames.
+ * A follower's election timer, which measures how long the leader has been silent and computes the election timeout.
+ * Pauses of this member's own process do not count as silence of the leader. The timeout is the host's response
+ * timeout, but it is longer on a slow link, where heartbeats queue behind large frames.
  */
 final class ElectionTimer {
 
-    /** Smaller frames say little about the speed of a link. */
+    /**
+     * The minimum size of a frame that is used to estimate the speed of a link. Smaller frames give too little
+     * information.
+     */
     private static final int LARGE_FRAME_BYTES = 1 << 14;
 
     private static final int SCALE_LIMIT = 4;
 
-    /** The last frame from one leader: when it was sent, by the leader's clock, and when it arrived. */
+    /** The timing of the last frame from one leader: when it was sent, by the leader's clock, and when it arrived. */
     private static final class Arrival {
         long sentNanos;
         long arrivedNanos;
@@ -42,12 +45,12 @@ final class ElectionTimer {
         this.heartbeatNanos = context.heartbeatNanos();
     }
 
-    /** For how long a member may be silent before this one works around it. */
+    /** Returns how long the given member may be silent before this member continues without it. */
     long timeoutNanos(MemberId member) {
         return Math.max(context.settings().minSilenceNanos(), responseNanos(member));
     }
 
-    /** How long a member's answer may take. */
+    /** Returns how long a response from the given member may take, including the transmission time on a slow link. */
     long responseNanos(MemberId member) {
         return Math.max(context.host().responseTimeoutNanos(member), heartbeatNanos + 2 * transmissionNanos);
     }
@@ -57,16 +60,19 @@ final class ElectionTimer {
         return timeoutNanos(leader == null ? context.self() : leader);
     }
 
-    /** How long the last leader's answers may take. Other members are probably as far away. */
+    /**
+     * Returns how long a response from the most recent leader may take. This also serves as an estimate for the other
+     * members, whose latency is probably similar.
+     */
     long responseNanos() {
         return responseNanos(leader == null ? context.self() : leader);
     }
 
     /**
-     * A frame has arrived from the leader. A leader that gets no answers is as useless as a silent one, so it counts as
-     * silent for as long as it has waited for them.
+     * Restarts the timer when a frame has arrived from the leader. A leader that gets no responses from a quorum can't
+     * make progress either, so the time for which it has been waiting for responses counts as silence.
      *
-     * @return true if the timer runs, false if the leader has waited for too long
+     * @return true if the timer was restarted, false if the leader has been waiting for longer than the timeout
      */
     boolean onLeaderContact(MemberId from, long unansweredNanos, long nowNanos) {
         discountOwnPause(nowNanos);
@@ -74,7 +80,7 @@ final class ElectionTimer {
         lastContactNanos = from.equals(leader) ? Math.max(lastContactNanos, atNanos) : atNanos;
         leader = from;
         long timeoutNanos = timeoutNanos();
-        // The check is moved only occasionally, because the host has to set its timer each time.
+        // Move the next check only occasionally, because the host has to reset its timer each time.
         if (!running || checkNanos - nowNanos < timeoutNanos * 2 / 5) {
             checkNanos = nowNanos + timeoutNanos / 2;
         }
@@ -86,8 +92,9 @@ final class ElectionTimer {
     }
 
     /**
-     * Learns how long a block takes on the link, from a frame of a present or former leader. A pause of the leader
-     * delays the sending as well, so it is not mistaken for a slow link. Neither is a single late frame.
+     * Updates the estimated transmission time of a full block, from the timing of a frame of a current or former
+     * leader. A pause of the leader also delays the send time, so it is not mistaken for a slow link. A single late
+     * frame is ignored as well.
      */
     void arrived(MemberId from, long sentNanos, int bytes, long nowNanos) {
         Arrival last = arrivals.get(from);
@@ -110,15 +117,19 @@ final class ElectionTimer {
     }
 
     /**
-     * True if the leader was heard recently. Other members may have heard it a little earlier, so this ends before the
-     * timeout does.
+     * Returns true if this member has had contact with the leader within two thirds of the timeout. The period is
+     * shorter than the timeout, because another member's last contact may have been slightly earlier, so that its timer
+     * expires first.
      */
     boolean hasRecentLeaderContact(long nowNanos) {
         discountOwnPause(nowNanos);
         return running && nowNanos - lastContactNanos < timeoutNanos() * 2 / 3;
     }
 
-    /** Returns true once, when the leader has been silent for too long. */
+    /**
+     * Returns true if the leader has been silent for longer than the timeout. This stops the timer, so each expiry is
+     * reported only once.
+     */
     boolean expires(long nowNanos) {
         if (!running) {
             return false;
@@ -129,7 +140,7 @@ final class ElectionTimer {
         return expired;
     }
 
-    /** True if this member was the last leader, and was silent for too long. */
+    /** Returns true if the given member was the most recent leader, and its timeout has expired. */
     boolean hasExpiredFor(MemberId member) {
         return expired && member.equals(leader);
     }
@@ -139,7 +150,10 @@ final class ElectionTimer {
         suspended = false;
     }
 
-    /** The leader is silent on purpose, until its next frame or {@link #resume}. */
+    /**
+     * Suspends the timer because the leader has stopped its heartbeats deliberately. The timer restarts with the
+     * leader's next frame or with {@link #resume}.
+     */
     void suspend() {
         suspended = running;
         running = false;
@@ -154,7 +168,10 @@ final class ElectionTimer {
         return running ? checkNanos : Long.MAX_VALUE;
     }
 
-    /** If a check is late, this member did not run, and frames from the leader may be waiting for it. */
+    /**
+     * Deducts a pause of this process from the leader's silence. If a check runs late, this process was paused, and
+     * frames from the leader may be waiting to be read.
+     */
     private void discountOwnPause(long nowNanos) {
         if (running && nowNanos >= checkNanos) {
             lastContactNanos = Math.min(nowNanos, lastContactNanos + nowNanos - checkNanos);

@@ -9,14 +9,17 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.MemberCodec;
 
-/** Writes and reads log entries. */
+/** Encodes and decodes Raft log entries, for both network frames and records on disk. */
 final class EntryCodec {
 
     private static final Delivery[] LEVELS = Delivery.values();
 
     private EntryCodec() {}
 
-    /** Writes an entry for a member. A block of that member is written as its number only. */
+    /**
+     * Writes an entry for the member with the ordinal {@code receiver}. The receiver already has its own blocks, so
+     * such a block is written as its sequence number only.
+     */
     static void write(Frame frame, LogEntry entry, int receiver) {
         EntryContent content = entry.content();
         if (content instanceof EntryContent.BlockEntry blockEntry) {
@@ -40,8 +43,8 @@ final class EntryCodec {
     }
 
     /**
-     * Reads the content of an entry, after its kind and term. A block that was written as its number only is read by
-     * {@link AppendEntries}.
+     * Reads the content of an entry whose kind and term have already been read. A block that was written as its
+     * sequence number only is read by {@link AppendEntries} instead.
      */
     static EntryContent read(int kind, ByteReader in, View like) {
         return switch (kind) {
@@ -61,7 +64,7 @@ final class EntryCodec {
                 .putRange(block.slab(), block.offset(), block.length());
     }
 
-    /** Reads a block. It borrows the reader's slab. */
+    /** Reads a block. The block refers to the reader's slab without retaining it. */
     static EntryContent.BlockEntry readBlock(ByteReader in, int origin) {
         long number = in.getCounter();
         in.check(number > 0, "a block without a number");

@@ -4,8 +4,9 @@ import org.consort.Delivery;
 import org.consort.MemberId;
 
 /**
- * Replicates the leader's log (§3.5), and answers once per burst. Entries and new rounds need an answer; a new commit
- * position alone does not.
+ * The follower role of Raft, which appends the leader's entries to this member's log (§3.5) and sends at most one
+ * acknowledgement per burst. New entries and new heartbeat rounds need an acknowledgement; a new commit position alone
+ * does not.
  */
 final class Follower {
 
@@ -29,17 +30,19 @@ final class Follower {
         this.delivery = delivery;
     }
 
-    /** True if this log is known to match the leader's, as far as it goes. */
+    /** Returns true if this member's log is known to match the leader's log up to some position. */
     boolean matchesLeader() {
         return matched >= 0;
     }
 
-    /** True if it has all that the leader had committed when it sent its last frame. */
+    /** Returns true if this member has all entries that the leader had committed when it sent its last frame. */
     boolean hasCaughtUp() {
         return matchesLeader() && matched >= leaderCommitted;
     }
 
-    /** Follows the leader of a term. At first, nothing is known about its log. */
+    /**
+     * Starts to follow the leader of the given term. If the term is new, nothing is known about that leader's log yet.
+     */
     void leads(long number) {
         if (number != term) {
             term = number;
@@ -48,7 +51,7 @@ final class Follower {
         }
     }
 
-    /** Starts the first term. The leader's log is empty, like this one. */
+    /** Starts the first term, in which both the leader's log and this member's log are empty, so they match. */
     void begin(long number) {
         term = number;
         matched = log.base().position();
@@ -68,15 +71,19 @@ final class Follower {
         return leaderIsStuck;
     }
 
-    /** What was sent over an old link may be lost, so it is sent again. */
+    /**
+     * Schedules the acknowledgement and this member's pending blocks to be sent again, because frames that were sent
+     * over a previous link may be lost.
+     */
     void retransmit() {
         answerDue = matched >= 0;
         pending.retransmit();
     }
 
     /**
-     * Handles entries from the leader of the current term. If its log differs from one that is committed here, a disk
-     * has lost entries. This member then neither follows nor elects that log.
+     * Handles entries from the leader of the current term. If the leader's log conflicts with an entry that is
+     * committed here, some disk has lost entries. This member then neither follows that leader nor votes for a
+     * candidate with that log.
      */
     void appendEntries(MemberId leader, AppendEntries frame) {
         leaderIsStuck = frame.stuck();
@@ -93,9 +100,10 @@ final class Follower {
     }
 
     /**
-     * The last committed position that this member may acknowledge. Nothing is stable before the first snapshot, which
-     * can take longer than the leader can keep entries. Until then, it acknowledges what others have committed, so that
-     * more entries follow. That never commits anything.
+     * Returns the last committed position that this member may acknowledge. Normally the position must also be stable
+     * on disk. But nothing is stable before the first snapshot is written, which can take longer than the leader can
+     * retain entries. Until then, this member acknowledges the entries that the other members have already committed,
+     * so that the leader sends more entries. Such an acknowledgement never commits anything.
      */
     long held() {
         DurableState durable = context.durable();
@@ -103,7 +111,7 @@ final class Follower {
         return follows ? delivery.committed() : Math.min(delivery.committed(), durable.stable());
     }
 
-    /** The leader of the current term says where the log of this joiner begins. */
+    /** Starts the log of this joiner at the base that the leader of the current term has sent. */
     void begin(LogBase base, SequenceNumbers numbers) {
         if (log.base().isUnknown()) {
             log.begin(base, numbers);
@@ -114,8 +122,8 @@ final class Follower {
     }
 
     /**
-     * Replaces the log with the leader's base, as InstallSnapshot does (§5.1), but without the state. Returns false if
-     * the log already reaches that base.
+     * Replaces the log with the leader's base, as InstallSnapshot does (§5.1), but without transferring the state, so
+     * this member becomes a witness. Returns false if the log already reaches that base.
      */
     boolean skipTo(LogBase base, SequenceNumbers numbers) {
         if (base.view().number() < delivery.view().number() || log.reaches(base.position(), base.term())) {
@@ -129,7 +137,7 @@ final class Follower {
         return true;
     }
 
-    /** A burst is over: acknowledges what is stable here (§3.8). */
+    /** Acknowledges the entries that are stable at this member (§3.8). Called at the end of each burst. */
     void burstEnd(MemberId leader) {
         long stable = Math.min(matched, Math.max(held(), context.durable().stable()));
         if ((answerDue || stable > acknowledged)
@@ -147,8 +155,9 @@ final class Follower {
     }
 
     /**
-     * Whether everything that the leader has sent is committed, although it does not say so: the two are a quorum. This
-     * holds only for entries of the leader's own term; earlier entries are committed with them (§3.6.2).
+     * Returns true if this follower can infer, without a commit notice, that everything it has received from the leader
+     * is committed. That is the case if the leader and this follower together are a quorum. It holds only for entries
+     * of the leader's own term; earlier entries are committed with them (§3.6.2).
      */
     private boolean isCommittedHere(MemberId leader) {
         int ordinal = log.ordinalOf(leader);

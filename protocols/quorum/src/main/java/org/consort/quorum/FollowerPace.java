@@ -3,12 +3,13 @@ package org.consort.quorum;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a healthy follower from being starved. A commit needs only the fastest followers. If the leader's link is full,
- * they take their share of it, and another one falls behind for good, with its reads and its locks. So while a follower
- * is behind, the others get new entries at three quarters of its pace.
+ * Prevents a healthy follower from being starved of the leader's bandwidth. A commit needs only the fastest followers.
+ * If the leader's link is saturated, they use up its capacity, and another follower falls behind permanently, which
+ * delays its reads and its locks. So while a follower lags, the leader sends new entries to the other followers at
+ * three quarters of the lagging follower's rate.
  *
- * <p>That would not help a follower whose own link, disk or process is slow. It is recognized by a pace below a quarter
- * of the group's.
+ * <p>Throttling would not help a follower whose own link, disk or process is slow. Such a follower is recognized by a
+ * rate below a quarter of the group's rate, and is not waited for.
  */
 final class FollowerPace {
 
@@ -17,36 +18,47 @@ final class FollowerPace {
     private static final long INTERVAL_NANOS = 100 * MILLI;
     private static final long SILENCE_NANOS = 150 * MILLI;
 
-    /** A follower that lacks less than this is not waiting for the link. */
+    /**
+     * A follower with fewer bytes than this in flight is not limited by the leader's link, so the other followers are
+     * not throttled for it.
+     */
     private static final long BULK_BYTES = 64 << 10;
 
     private static final int SLOW_FACTOR = 4;
     private static final long NONE = Long.MAX_VALUE;
 
-    /** The positions at some moment. */
+    /** The follower's matched position and the group's commit position at some moment. */
     private record Mark(long matched, long committed, long nanos) {}
 
     private long matched = -1;
     private long matchedNanos;
 
-    /** A committed position that the follower lacks, and since when. */
+    /**
+     * A committed position that the follower lacks, which is used to measure its lag. {@code timedNanos} is when that
+     * measurement began.
+     */
     private long timed = NONE;
 
     private long timedNanos;
     private long lagNanos;
 
-    /** The shortest lag, which is due to its distance. */
+    /** The shortest lag observed, which is attributed to the follower's network latency. */
     private long baseNanos = NONE;
 
     private Mark interval = new Mark(-1, -1, 0);
 
-    /** Where the others began to wait for it, if they do. */
+    /**
+     * The positions at which throttling of the other followers began; null if they are not being throttled for this
+     * follower.
+     */
     private @Nullable Mark awaited;
 
-    /** Entries per nanosecond, when they last did not. */
+    /**
+     * The group's commit rate in entries per nanosecond, as last measured while the other followers were not throttled.
+     */
     private double groupPace;
 
-    /** Returns the last position that the other followers may be sent. Call it at the end of each burst. */
+    /** Returns the last position that may be sent to the other followers. Call this method at the end of each burst. */
     long limit(Progress follower, long committed, long nowNanos) {
         if (follower.matched() > matched) {
             matched = follower.matched();
@@ -58,7 +70,8 @@ final class FollowerPace {
             timedNanos = nowNanos;
         }
         if (awaited != null && matched >= committed) {
-            // Nothing is queued for it, so the rest of its lag has another cause.
+            // Nothing is queued for the follower, so its remaining lag is not caused by queueing. Use that lag as the
+            // new baseline.
             baseNanos = lagNanos;
         }
         if (matched >= committed || nowNanos - matchedNanos > SILENCE_NANOS) {

@@ -10,7 +10,10 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.MemberCodec;
 import org.jspecify.annotations.Nullable;
 
-/** Reads each frame to its end before it acts on it, so a bad frame changes nothing. */
+/**
+ * Decodes incoming Raft messages and dispatches them to the parts of the state machine. Each frame is decoded
+ * completely before it is processed, so a malformed frame changes nothing.
+ */
 final class FrameHandler {
 
     private static final int BLOCKS_LIMIT = 1 << 15;
@@ -63,8 +66,8 @@ final class FrameHandler {
     }
 
     private void append(MemberId from, long of, ByteReader in, long nowNanos) {
-        // A deposed leader may name blocks of this member that the next leader has committed elsewhere in the log. They
-        // are already released here.
+        // A deposed leader may refer to blocks of this member that the next leader has committed at another position.
+        // These blocks have already been released here, so their absence is not an error.
         long settled = of < term.number() ? Long.MAX_VALUE : machine.delivery.committed();
         int bytes = in.remaining();
         AppendEntries frame = AppendEntries.read(in, machine.log, machine.pendingBlocks, settled);
@@ -73,7 +76,8 @@ final class FrameHandler {
             context.sender().refused(from, machine.follower.held());
         } else if (term.hasDiverged(of)) {
             if (!machine.delivery.isMember()) {
-                // The logs may differ only in empty entries. The host takes no snapshot that lacks anything else.
+                // Request a snapshot, because the logs may differ only in no-op entries. The host rejects a snapshot
+                // that lacks any other entry.
                 needsSnapshot(from);
             }
         } else if (follow(from, of, frame.unansweredNanos(), nowNanos)) {
@@ -124,7 +128,8 @@ final class FrameHandler {
 
     private void resend(long of, ByteReader in) {
         in.atEnd();
-        // Only the leader of a term asks for this. A pre-vote may have made this member forget who that is.
+        // Check only the term, because only the leader of a term sends this message. After a pre-vote, this member may
+        // no longer have a record of who the leader is.
         if (of == term.number()) {
             machine.pendingBlocks.retransmit();
         }
@@ -136,7 +141,8 @@ final class FrameHandler {
         long lastTerm = in.getCounter();
         boolean leaderIsDead = in.getFlag();
         in.atEnd();
-        // A quiescent leader was not silent, so it gets the chance to answer.
+        // Wake the group first. A quiescent leader has stopped its heartbeats deliberately, so it gets a chance to
+        // respond before it counts as failed.
         machine.wake(nowNanos);
         machine.election.onVoteRequest(
                 from, new LeaderElection.VoteRequest(of, !real, last, lastTerm, leaderIsDead), nowNanos);
@@ -243,7 +249,7 @@ final class FrameHandler {
         machine.reads.onResponse(token, position);
     }
 
-    /** The leader state of this member if it leads the term of a frame; else null. */
+    /** Returns this member's leader state if this member is the leader of the given term; otherwise null. */
     private @Nullable Leader leader(long of) {
         return of == term.number() ? machine.leader() : null;
     }

@@ -7,8 +7,8 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
- * Decides who gets a vote in a new durable group without an operator: the configured members under a static policy, and
- * otherwise the first three nodes.
+ * Selects the voters that a new durable group gets automatically, without an operator: the configured members under a
+ * static policy, and otherwise the first three nodes.
  */
 final class InitialVoters {
 
@@ -33,7 +33,7 @@ final class InitialVoters {
                 : voters.size() >= DEFAULT_COUNT;
     }
 
-    /** Whether these voters, which are not complete, lack the node of this name. */
+    /** Returns true if the named node should be added to the given voters, which must still be incomplete. */
     static boolean lack(List<VoterId> voters, String name, View view) {
         return voters.stream().noneMatch(voter -> voter.name().equals(name))
                 && (view.policy() != View.Policy.STATIC || view.quorumOf().contains(name));

@@ -9,16 +9,23 @@ import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 
-/** The leader of one term: orders blocks and replicates its log to all members (§3.5). */
+/**
+ * The leader role of Raft for one term. It appends submitted blocks to the log, replicates the log to all members, and
+ * advances the commit position (§3.5).
+ */
 final class Leader implements VotePredicate {
 
     /**
-     * Exclusion costs more than an election, so a silent member gets this much more than its response timeout. One that
-     * has never answered this leader does not: the clients have waited for the election already.
+     * The number of heartbeats that a silent member is granted beyond its response timeout before the leader complains
+     * about it, because an exclusion costs more than an election. A member that has never responded to this leader gets
+     * no grace period, because the clients have already waited for the election.
      */
     private static final int GRACE_BEATS = 2;
 
-    /** The group becomes quiescent after this many heartbeats between which nothing has happened. */
+    /**
+     * The group becomes quiescent, which means that the leader stops its heartbeats, after this many consecutive
+     * heartbeats without any activity.
+     */
     private static final int IDLE_BEATS = 4;
 
     private final RaftContext context;
@@ -41,8 +48,8 @@ final class Leader implements VotePredicate {
     long resent;
 
     /**
-     * Starts the term with an empty entry. Entries of earlier terms can be committed only together with it (§3.6.2,
-     * §6.4).
+     * Starts the term by appending a no-op entry. Entries of earlier terms can be committed only together with that
+     * entry (§3.6.2, §6.4).
      */
     Leader(RaftContext context, PendingBlocks pending, CommitDelivery delivery, ElectionTimer timer, long nowNanos) {
         this.context = context;
@@ -58,17 +65,23 @@ final class Leader implements VotePredicate {
         window.releaseAll();
     }
 
-    /** The term it leads. */
+    /** Returns the term in which this member is the leader. */
     long term() {
         return term;
     }
 
-    /** True if this leader has committed an entry of its term. Only then does it know the commit position. */
+    /**
+     * Returns true if this leader has committed an entry of its own term. Only then is its commit position guaranteed
+     * to be up to date.
+     */
     boolean isEstablished() {
         return delivery.committed() >= first;
     }
 
-    /** Stops accepting blocks, or accepts them again. */
+    /**
+     * Stops accepting blocks if the argument is true. Otherwise accepts blocks again, and asks the members to resend
+     * the blocks that were dropped.
+     */
     void close(boolean closes) {
         if (closed && !closes) {
             requestResend();
@@ -76,7 +89,10 @@ final class Leader implements VotePredicate {
         closed = closes;
     }
 
-    /** Something became stable. If the disk has caught up, asks the members to send refused blocks again. */
+    /**
+     * Called when more records have become stable. If the disk has caught up, asks the members to resend the blocks
+     * that this leader has refused.
+     */
     void stored() {
         if (hasRefusedBlocks && context.durable().waitingBytes() <= context.logLimitBytes() / 2) {
             hasRefusedBlocks = false;
@@ -95,7 +111,8 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * Appends this member's own blocks, but not after a view without this member, which it may still have to commit.
+     * Appends this member's own pending blocks, and returns true if there were any. Appends nothing after a view that
+     * removes this member, although this leader may still have to commit that view.
      */
     boolean appendOwn() {
         return !closed && log.view().contains(context.self()) && pending.append(delivery, term);
@@ -108,7 +125,10 @@ final class Leader implements VotePredicate {
         refresh();
     }
 
-    /** Appends blocks of another member in its order, as long as each is the next one. */
+    /**
+     * Appends the blocks that another member has submitted, in the order of their sequence numbers. Duplicates are
+     * skipped, and a gap causes a request to resend.
+     */
     void submitted(MemberId from, List<EntryContent.BlockEntry> blocks) {
         int origin = log.ordinalOf(from);
         Progress other = targets.find(from);
@@ -133,7 +153,7 @@ final class Leader implements VotePredicate {
         }
     }
 
-    /** A member holds all entries up to a position; see {@link Progress#hasLog}. */
+    /** Handles a member's acknowledgement that it holds all entries up to a position; see {@link Progress#hasLog}. */
     void appended(MemberId from, long upTo, long answeredRound, boolean hasLog) {
         Progress other = targets.find(from);
         if (other != null && upTo <= log.last()) {
@@ -143,7 +163,10 @@ final class Leader implements VotePredicate {
         }
     }
 
-    /** A member has refused entries: after its commit position, its log differs. */
+    /**
+     * Handles a member's refusal of entries, which means that its log differs from the leader's log after the member's
+     * commit position.
+     */
     void refused(MemberId from, long committedThere) {
         Progress other = targets.find(from);
         if (other != null && committedThere <= log.last()) {
@@ -157,9 +180,10 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * A member lacks entries from before this leader joined. An older member may have them, and takes over the
-     * leadership. If none has, the other one joins again. It first becomes a witness, because its removal may need its
-     * own vote. A node with a log on disk fetches a snapshot instead.
+     * Handles a member that lacks entries that this leader does not have either, because they precede its join. If an
+     * older member may have the entries, the leadership is transferred to that member. Otherwise the lagging member has
+     * to rejoin. It first becomes a witness, because its own vote may be needed to commit its removal. A node with a
+     * log on disk fetches a snapshot instead.
      */
     private void handleLogGap(MemberId to, String what) {
         if (context.durable().isDurable()) {
@@ -187,7 +211,7 @@ final class Leader implements VotePredicate {
         }
     }
 
-    /** A member says that its log has not begun, or that it has no leader. */
+    /** Handles a HELLO message, in which a member reports that its log has no base yet, or that it has no leader. */
     void onHello(MemberId from, long viewNumber) {
         Progress other = targets.find(from);
         if (other == null) {
@@ -216,8 +240,8 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * Commits what a quorum holds. Only entries of this term count; earlier ones are committed with them (§3.6.2).
-     * Returns true if there was something to commit.
+     * Commits the entries that a quorum holds. Only entries of this term are counted; earlier entries are committed
+     * with them (§3.6.2). Returns true if the commit position has advanced.
      */
     boolean commit() {
         long best = delivery.committed();
@@ -225,7 +249,8 @@ final class Leader implements VotePredicate {
         for (Progress other : targets) {
             best = better(other.matched(), best);
         }
-        // With a log in memory, the joiners of a view vote as soon as it is committed, so also on what follows it.
+        // Commit no further than the new view for now. With a log in memory, the joiners of a view become voters as
+        // soon as that view is committed, so their votes count for the entries after it.
         if (log.isAdmitting()) {
             best = Math.min(best, hasLaggingVoter() ? log.viewAt() - 1 : log.viewAt());
         }
@@ -239,8 +264,9 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * True if an available voter lacks entries from before the newest view. No new member ever had these. If new
-     * members got votes and outnumbered the others that are left, nobody could give that voter these entries.
+     * Returns true if an available voter lacks entries from before the newest view. New members never receive those
+     * entries. If new members became voters and outnumbered the remaining older voters, no leader could send the
+     * missing entries to the lagging voter.
      */
     boolean hasLaggingVoter() {
         for (Voter voter : log.config().all()) {
@@ -253,8 +279,8 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * Skips the commit notice for members that can infer the commit themselves. A member with different evidence of
-     * deaths may be unable to, so it is notified.
+     * Skips the commit notice for members that can infer the commit themselves. If any member is suspected or dead, all
+     * members are notified, because a member with different evidence of crashes may be unable to infer the commit.
      */
     private void skipCommitNotices(long committed) {
         boolean hasNoSuspects = context.status().hasNoSuspects(log.view());
@@ -273,30 +299,31 @@ final class Leader implements VotePredicate {
             return threshold <= context.durable().stable();
         }
         Progress other = targets.find(seat);
-        // A refusal names a position without its term. If a disk has lost entries, that may be another entry.
+        // In a durable group, do not count a member whose last response was a refusal. A refusal contains a position
+        // without its term, so if a disk has lost entries, the member may have a different entry at that position.
         return other != null
                 && other.matched() >= threshold
                 && !(other.refuses() && context.durable().isDurable());
     }
 
     /**
-     * The last position at which a member's log matches; -1 if that is not known, or if it {@linkplain Progress#hasLog
-     * has none} yet.
+     * Returns the last position up to which a member's log matches the leader's log. Returns -1 if that position is not
+     * known, or if the member {@linkplain Progress#hasLog has no log} yet.
      */
     long matched(int seat) {
         Progress other = targets.find(seat);
         return other == null || !other.hasLog ? -1 : other.matched();
     }
 
-    /** Whether a process has acknowledged an entry of this term. */
+    /** Returns true if the given process has acknowledged an entry of this term. */
     boolean isFollowedBy(MemberId process) {
         Progress other = targets.find(process);
         return other != null && other.matched() >= first && !other.refuses();
     }
 
     /**
-     * The last position that may have been delivered anywhere: a member that was sent an entry can know that it is
-     * committed before this one does.
+     * Returns the read index, which is the last position that any member may have delivered. It can exceed this
+     * leader's commit position, because a follower can infer that an entry is committed before the leader learns it.
      */
     long readable() {
         return context.durable().isDurable() ? Math.max(first, delivery.committed()) : window.released();
@@ -311,7 +338,7 @@ final class Leader implements VotePredicate {
         return round;
     }
 
-    /** True if a quorum has answered since this round started. */
+    /** Returns true if a quorum has responded to the given heartbeat round or to a later round. */
     boolean isConfirmed(long since) {
         return isQuorum(seat -> {
             Progress other = targets.find(seat);
@@ -319,7 +346,10 @@ final class Leader implements VotePredicate {
         });
     }
 
-    /** At each heartbeat: sends to all members, and steps down if no quorum has answered for too long (§6.2). */
+    /**
+     * Starts a heartbeat round to all members if one is due, and steps down if no quorum has responded for too long
+     * (§6.2).
+     */
     void tick(long nowNanos) {
         refresh();
         if (!heartbeats.isAnswered() && isQuorum(heartbeats)) {
@@ -345,12 +375,15 @@ final class Leader implements VotePredicate {
         reportStuckFollowers(isAnswered);
     }
 
-    /** Sends heartbeats again, or keeps sending them. */
+    /** Resets the idle count, so that the leader resumes or continues sending heartbeats. */
     void wake() {
         idleBeats = 0;
     }
 
-    /** Grows with each entry, read, change of a link and change of a member's status. */
+    /**
+     * Returns an activity counter, which increases with each entry, each read, each change of a link, and each change
+     * of a member's status.
+     */
     private long events() {
         return log.last() + round + context.status().changes();
     }
@@ -395,20 +428,20 @@ final class Leader implements VotePredicate {
             last = Math.min(last, other.pace.limit(other, marks.committed(), nowNanos));
         }
         for (Progress other : targets) {
-            // A member that is no longer in the view may need entries that are not kept any more.
+            // A member that is no longer in the view may need entries that have already been compacted.
             if (other.next() <= log.base().position() && context.binding().isReplica(other.id())) {
                 other.refused(log.base().position());
             }
             boolean kept = other.next() > log.base().position();
             while (kept && other.shouldSend(last, marks.committed()) && send(other, last, marks)) {
-                // as many frames as the windows allow
+                // The loop condition sends as many frames as the windows allow.
             }
         }
     }
 
     /**
-     * The last position that is stable at every member, this one included: no other member could restore what its own
-     * disk never got.
+     * Returns the last position that is stable at every member, including this leader. The leader is included because,
+     * once the other members have discarded an entry, they could not restore it to a leader whose disk never stored it.
      */
     long heldByAll() {
         long held = delivery.kept();
@@ -424,7 +457,7 @@ final class Leader implements VotePredicate {
         log.compact(Math.max(heldByAll(), log.base().position()), context.logLimitBytes());
     }
 
-    /** The follower with the most entries, among the voters that are alive and want to stay. */
+    /** Returns the follower with the most entries, among the voters that are alive and are not leaving. */
     Optional<Progress> bestSuccessor() {
         Progress best = null;
         for (Progress other : targets) {
@@ -462,13 +495,19 @@ final class Leader implements VotePredicate {
         return isQuorum(this) ? position : best;
     }
 
-    /** While a view with a joiner is not known to be committed, the joiner may have a vote already. */
+    /**
+     * Returns true if the selected voters are a quorum. While a view with a joiner is not known to be committed, the
+     * joiner may already be a voter, so a quorum of the next configuration also counts.
+     */
     private boolean isQuorum(VotePredicate votes) {
         return context.quorum().of(log.config(), votes)
                 || log.isAdmitting() && context.quorum().of(log.nextConfig(), votes);
     }
 
-    /** Replicates to all members of the view and of the configuration, and to the processes that have restarted. */
+    /**
+     * Updates the replication targets, which are all members of the view and of the voter configuration, and the
+     * processes that have restarted from disk.
+     */
     private void refresh() {
         if (seenChanges == log.changes()) {
             return;
@@ -489,7 +528,7 @@ final class Leader implements VotePredicate {
         }
     }
 
-    /** Drops removed members, once they have had time to learn of it. */
+    /** Stops replicating to removed members, once they have had time to learn of their removal. */
     private void dropRemovedMembers(long nowNanos) {
         for (Iterator<Progress> each = targets.iterator(); each.hasNext(); ) {
             Progress other = each.next();
@@ -508,7 +547,7 @@ final class Leader implements VotePredicate {
 
     private void keep(Voter member, boolean isNew) {
         if (member.seat() != context.seat() && targets.find(member.id()) == null) {
-            // A fixed voter that joins without a log has its vote before its log has begun.
+            // A fixed voter that joins with an empty log is in the voter configuration before its log has a base.
             boolean notStarted = isNew
                     && (!log.config().has(member.seat())
                             || context.durable().isDurable() && !delivery.view().contains(member.id()));
@@ -532,12 +571,14 @@ final class Leader implements VotePredicate {
     }
 
     /**
-     * Complains about members that lag so far that the retained log will soon block submissions. A silent one is
-     * excluded before clients wait for long. One that answers gets more time, but it has to make progress. With durable
-     * storage it also has to keep up, unless a quorum needs it.
+     * Reports members to the host that lag so far that the retained log will soon block submissions. A silent member is
+     * reported quickly, so that it is excluded before clients wait for long. A member that responds gets more time, but
+     * it has to make progress. With durable storage, it also has to keep up with the group, unless it is needed for a
+     * quorum.
      *
-     * @param isAnswered whether a quorum answers. If not, this leader may be the one that hears nothing. It would take
-     *     the votes from healthy members, and they could not elect another leader
+     * @param isAnswered true if a quorum is responding. If not, nobody is reported, because the fault may be with this
+     *     leader's own incoming links. The leader would then remove healthy voters, and they could not elect another
+     *     leader
      */
     private void reportStuckFollowers(boolean isAnswered) {
         boolean isNearlyFull = log.bytes() > context.logLimitBytes() / 4 * 3;
@@ -558,7 +599,10 @@ final class Leader implements VotePredicate {
         }
     }
 
-    /** True if a member of a durable group lacks half of what the log may keep, and a quorum of the others has it. */
+    /**
+     * Returns true if a member of a durable group lacks more than half of the maximum log size, and a quorum of the
+     * other members has those entries.
+     */
     private boolean isFarBehindQuorum(Progress slow) {
         long kept = delivery.kept();
         long held = Math.max(slow.matched(), log.base().position());

@@ -6,7 +6,10 @@ import java.util.List;
 import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
-/** Elects a leader (§3.4), after a pre-vote that disturbs nobody (§9.6). */
+/**
+ * Runs Raft's leader election at this member (§3.4), both as a candidate and as a voter. Each election is preceded by a
+ * pre-vote, which does not increase the term and so does not disrupt a working leader (§9.6).
+ */
 final class LeaderElection {
 
     private static final long MILLI = 1_000_000;
@@ -28,16 +31,16 @@ final class LeaderElection {
     private @Nullable MemberId lost;
     private long lostTerm = -1;
 
-    /** The term of {@link #votes}; -1 once this member has won it. */
+    /** The term in which {@link #votes} are being collected; -1 once this member has won that election. */
     private long candidateTerm = -1;
 
     private boolean wasStoring;
     private long dueNanos;
     private long attempt;
-    /** Counted since the last contact with a leader. */
+    /** The number of election attempts since the last contact with a leader, for exponential backoff. */
     private int tries;
 
-    /** Whether this member has let a better candidate go first, since a leader was heard. */
+    /** True if this member has deferred to a better candidate since its last contact with a leader. */
     private boolean yielded;
 
     private long knownChanges;
@@ -69,14 +72,17 @@ final class LeaderElection {
         }
     }
 
-    /** Another member got this one's vote. It needs time to win, more so if the disks are slow. */
+    /**
+     * Postpones this member's own candidacy after it has voted for another member. That candidate needs time to win,
+     * especially if the disks are slow.
+     */
     private void voted(long nowNanos) {
         timer.stop();
         tries = 0;
         dueNanos = nowNanos + electionNanos() + jitter(electionNanos());
     }
 
-    /** There is no leader: shortens the election timeout. */
+    /** Shortens the election timeout. Called when this member has no leader. */
     void shortenTimeout(long nowNanos) {
         dueNanos = Math.min(dueNanos, nowNanos + RETRY_NANOS + jitter(RETRY_NANOS));
     }
@@ -97,13 +103,14 @@ final class LeaderElection {
         onLivenessChanged(nowNanos);
         if (!context.durable().failureReason().isEmpty()) {
             if (term.hasLeader() && !hasLiveLeader(context.self(), false, nowNanos)) {
-                // Otherwise it would never report the stall, and would keep accepting joiners.
+                // Forget the failed leader. Otherwise this member would never report the stall, and would keep
+                // accepting joiners.
                 term.stepDown();
             }
             // A member that could not store its own vote does not become a candidate.
             dueNanos = Math.max(dueNanos, nowNanos + RETRY_NANOS);
         }
-        // The time that this member needs to store its term and vote does not count.
+        // The time that this member needs to store its term and vote does not count towards the election timeout.
         if (wasStoring || isStoringTerm()) {
             dueNanos = Math.max(dueNanos, nowNanos + RETRY_NANOS * (1 + seniority()));
         }
@@ -126,7 +133,10 @@ final class LeaderElection {
         return context.durable().isBegun() && !context.durable().isTermStable();
     }
 
-    /** Becomes a candidate: after a pre-vote, or without one if the leader asks for that (§3.10). */
+    /**
+     * Becomes a candidate, either after a successful pre-vote, or without a pre-vote if the leader is transferring its
+     * leadership (§3.10).
+     */
     void campaign(long nowNanos) {
         if (isPromotable()
                 && !term.isLeading()
@@ -138,7 +148,10 @@ final class LeaderElection {
         }
     }
 
-    /** A link is new. A request that was sent before may be lost. */
+    /**
+     * Schedules the vote request to this peer to be sent again, because a request that was sent over the previous link
+     * may be lost.
+     */
     void linkUp(MemberId peer) {
         for (Voter voter : log.nextConfig().all()) {
             if (voter.id().equals(peer)) {
@@ -147,7 +160,10 @@ final class LeaderElection {
         }
     }
 
-    /** Sends the requests and answers of a burst. The term and the vote in them are final now. */
+    /**
+     * Sends the pending vote requests and responses at the end of a burst, when the term and the vote that they depend
+     * on are final.
+     */
     void burstEnd() {
         for (PendingResponse answer : pendingResponses) {
             context.sender().vote(answer.to(), !answer.isPreVote(), answer.granted(), answer.requestTerm());
@@ -163,9 +179,9 @@ final class LeaderElection {
     }
 
     /**
-     * Another member requests a vote in its term, or a pre-vote for the next one. A member whose log has not begun
-     * votes for any candidate: it is asked only by those that know its view to be committed, and it holds nothing that
-     * they could lack.
+     * Handles another member's request for a vote in its term, or for a pre-vote for the next term. A joiner whose
+     * in-memory log has no base yet votes for any candidate. This is safe, because only candidates that know the
+     * joiner's view to be committed ask for its vote, and the joiner holds no entries that they could lack.
      */
     void onVoteRequest(MemberId from, VoteRequest request, long nowNanos) {
         if (term.advanceTo(request.term())) {
@@ -178,7 +194,8 @@ final class LeaderElection {
                         : request.isUpToDate(log.last(), log.lastTerm()));
         boolean grants;
         if (request.isPreVote()) {
-            // While a vote is being stored, its election has not failed yet.
+            // Refuse a pre-vote while this member's own vote is still being stored, because the election for that vote
+            // has not failed yet.
             grants = could && !isStoringTerm() && !hasLiveLeader(from, request.leaderIsDead(), nowNanos);
             breakTie(from, request, grants, nowNanos);
         } else {
@@ -194,9 +211,10 @@ final class LeaderElection {
     }
 
     /**
-     * Members lose their leader at about the same time. If all of them became candidates, the vote would be split. So a
-     * member lets a better candidate go first, but only once: that one may be unable to win. It asks a worse candidate
-     * again, which may have heard the leader a moment ago.
+     * Avoids split votes, which would occur if all members became candidates when they lose their leader at about the
+     * same time. This member defers to a better candidate, but only once, because that candidate may be unable to win.
+     * If the other candidate is worse, this member repeats its own pre-vote request to it, because that candidate may
+     * have refused earlier, while it still had recent contact with the leader.
      */
     private void breakTie(MemberId from, VoteRequest request, boolean grants, long nowNanos) {
         boolean isAhead = !request.isUpToDate(log.last(), log.lastTerm());
@@ -207,7 +225,8 @@ final class LeaderElection {
             yielded = true;
             term.endPreVote();
             timer.stop();
-            // About one round trip: answers to this member's own pre-vote must not make it a candidate after all.
+            // Wait for about one round trip, so that late responses to this member's own pre-vote do not make it a
+            // candidate after all.
             long waitNanos = Math.max(2 * STAGGER_NANOS, timer.responseNanos() / 2 - 3 * STAGGER_NANOS);
             dueNanos = nowNanos + waitNanos + seniority(term.leader().orElse(null)) * STAGGER_NANOS;
         }
@@ -219,7 +238,7 @@ final class LeaderElection {
                 : log.ordinalOf(other) < context.seat();
     }
 
-    /** Handles an answer, with the term of the member that gives it. */
+    /** Handles a response to a vote or pre-vote request. The response contains the responder's term. */
     void onVoteResponse(MemberId from, VoteResponse answer, long nowNanos) {
         if (term.advanceTo(answer.term())) {
             shortenTimeout(nowNanos);
@@ -258,23 +277,28 @@ final class LeaderElection {
     record VoteRequest(long term, boolean isPreVote, long last, long lastTerm, boolean leaderIsDead) {
 
         /**
-         * True if the sender's log contains everything that a member whose log ends here can have committed (§3.6.1).
+         * Returns true if the sender's log is at least as up to date as a log that ends at the given position and term.
+         * The sender's log then contains everything that the other log can have committed (§3.6.1).
          */
         boolean isUpToDate(long otherLast, long otherLastTerm) {
             return lastTerm > otherLastTerm || lastTerm == otherLastTerm && last >= otherLast;
         }
     }
 
-    /** An answer, with the term of the member that gives it, to a request from the term {@code requestTerm}. */
+    /**
+     * A response to a vote or pre-vote request. {@code term} is the responder's term, and {@code requestTerm} is the
+     * term of the request.
+     */
     record VoteResponse(long term, boolean isPreVote, boolean granted, long requestTerm) {}
 
     /** An answer that must still be sent. */
     private record PendingResponse(MemberId to, boolean isPreVote, boolean granted, long requestTerm) {}
 
     /**
-     * Whether this member may become a candidate. A voter may. So may a member whose vote is taken away by a
-     * configuration that is not known to be committed: it can be the only one that has this configuration, and then no
-     * member without it is elected (§4.2.2). Its own vote does not count.
+     * Returns true if this member may become a candidate. Every voter may. A member may also become a candidate if its
+     * vote is removed by a configuration that is not known to be committed. It may be the only member that has this
+     * configuration entry, in which case no member without the entry can be elected (§4.2.2). Its own vote is not
+     * counted in that election.
      */
     private boolean isPromotable() {
         if (log.base().isUnknown()) {
@@ -285,7 +309,10 @@ final class LeaderElection {
                         && log.bound(log.baseAt(log.configAt()).config()).has(context.seat());
     }
 
-    /** If the leader is suspected or dead, the oldest remaining voter does not wait. */
+    /**
+     * Moves the election forward if the leader is suspected or dead. The oldest remaining voter starts immediately, and
+     * the younger voters follow with staggered delays.
+     */
     private void detectLeaderLoss(long nowNanos) {
         MemberId leader = term.leader().orElse(null);
         if (leader != null && status.isGone(leader) && (!leader.equals(lost) || lostTerm != term.number())) {
@@ -295,7 +322,10 @@ final class LeaderElection {
         }
     }
 
-    /** The liveness of a member has changed, so an election that failed before may succeed now. */
+    /**
+     * Retries the election sooner if the status of a member has changed, because an election that failed before may
+     * succeed now.
+     */
     private void onLivenessChanged(long nowNanos) {
         if (knownChanges != status.changes()) {
             knownChanges = status.changes();
@@ -320,15 +350,18 @@ final class LeaderElection {
     private void resetTimeout(long nowNanos) {
         attempt++;
         timer.stop();
-        // On a slow network, the answers take longer than the first pauses.
+        // Scale the first retry delay with the response time, because on a slow network the responses take longer than
+        // the default delay.
         long firstNanos = Math.max(RETRY_NANOS, timer.responseNanos() * 2 / 5);
         long pauseNanos = Math.min(firstNanos << Math.min(tries++, MAX_SHIFT), electionNanos());
         dueNanos = nowNanos + pauseNanos + jitter(pauseNanos) + seniority() * STAGGER_NANOS;
     }
 
     /**
-     * If the last view admits a joiner and is committed, the joiner may have voted with the dead half. A majority of
-     * either configuration has a member in common with all quorums of both.
+     * Returns true if the granted votes are a quorum. If the last view admits a joiner, that view may already be
+     * committed, and the joiner may have formed a quorum with the dead half of the old voters. The surviving half of
+     * the old configuration is therefore not enough. A majority of either configuration is enough, because it
+     * intersects all quorums of both.
      */
     private boolean isQuorum(Votes granted) {
         return log.isAdmitting()
@@ -338,8 +371,9 @@ final class LeaderElection {
     }
 
     /**
-     * A vote is sent when it is on disk. It counts however late that is, even if the candidate has begun another
-     * pre-vote.
+     * Counts the granted votes or pre-votes, and makes this member the leader or a candidate if they are a quorum. A
+     * voter sends its vote only when the vote is on disk. The vote counts however late it arrives, even if this
+     * candidate has begun another pre-vote.
      */
     private void count(Votes granted, long nowNanos) {
         if (granted == votes && candidateTerm == term.number() && isQuorum(votes)) {
@@ -403,7 +437,10 @@ final class LeaderElection {
         return older;
     }
 
-    /** Replaces a random timeout: it differs by member, term and attempt, but is the same in every run. */
+    /**
+     * Returns a deterministic replacement for Raft's randomized timeout. The value differs by member, term and attempt,
+     * but is the same in every run.
+     */
     private long jitter(long rangeNanos) {
         long z = context.seat() * 0x9E3779B97F4A7C15L + term.number() * 0xBF58476D1CE4E5B9L + attempt;
         z = (z ^ z >>> 30) * 0xBF58476D1CE4E5B9L;

@@ -1,15 +1,15 @@
 package org.consort.quorum;
 
 /**
- * The heartbeats of one leader, and who has answered them. Time is counted in heartbeats, so a pause of the leader is
- * not mistaken for silence of the others. As a predicate, it has the voters that were heard since the oldest heartbeat
- * that no quorum has answered.
+ * Schedules the heartbeats of one leader, and tracks which members have responded. Time is counted in heartbeats, so a
+ * pause of the leader is not mistaken for silence of the other members. As a predicate, this class selects the voters
+ * that have been in contact since the oldest heartbeat that no quorum has answered.
  */
 final class LeaderHeartbeats implements VotePredicate {
 
     /**
-     * A leader steps down after this many response timeouts at the earliest. Members that can elect another one do so
-     * sooner.
+     * A leader without a responding quorum steps down after this many response timeouts at the earliest. If the other
+     * members are able to elect a new leader, they do so sooner.
      */
     private static final int STEP_DOWN_FACTOR = 3;
 
@@ -30,7 +30,10 @@ final class LeaderHeartbeats implements VotePredicate {
         this.lastNanos = nowNanos;
     }
 
-    /** Starts to wait for a member's answers. The former leader has been silent for one timeout already. */
+    /**
+     * Starts to monitor a member's responses. If the member is the former leader whose timeout expired, it counts as
+     * having been silent for one timeout already.
+     */
     void watch(Progress other) {
         long silentNanos = timer.hasExpiredFor(other.id()) ? timer.timeoutNanos() : 0;
         other.recordContact(count - 1 - silentNanos / intervalNanos, true);
@@ -40,7 +43,7 @@ final class LeaderHeartbeats implements VotePredicate {
         return lastNanos + intervalNanos;
     }
 
-    /** Starts the next heartbeat, and returns true, if it is due. */
+    /** If the next heartbeat is due, starts it and returns true. */
     boolean next(long nowNanos) {
         if (nowNanos < nextDeadlineNanos()) {
             return false;
@@ -55,8 +58,8 @@ final class LeaderHeartbeats implements VotePredicate {
     }
 
     /**
-     * On a slow link, a member's answers queue behind its blocks. So blocks count as well when the leader checks its
-     * quorum.
+     * Records submitted blocks as contact with the member, for the leader's quorum check. This is needed because, on a
+     * slow link, a member's responses queue behind its blocks.
      */
     void submitted(Progress other) {
         other.recordContact(count, false);
@@ -68,19 +71,22 @@ final class LeaderHeartbeats implements VotePredicate {
         return seat == context.seat() || other != null && other.lastContactBeat() >= oldestUnanswered;
     }
 
-    /** True if a quorum was heard since the latest heartbeat. */
+    /** Returns true if a quorum has been in contact since the latest heartbeat. */
     boolean isAnswered() {
         return oldestUnanswered > count;
     }
 
-    /** The voters that this predicate has are a quorum. */
+    /**
+     * Records that a quorum has responded. Call this method when the voters that this predicate selects are a quorum.
+     */
     void answered() {
         oldestUnanswered = count + 1;
         everAnswered = true;
     }
 
     /**
-     * For how long no quorum has answered. It is 0 before the first answer, which takes a round trip of unknown length.
+     * Returns how long the leader has been waiting for a quorum to respond. Returns 0 until a quorum has responded for
+     * the first time, because the round-trip time is unknown until then.
      */
     long unansweredNanos(long nowNanos) {
         return isAnswered() || !everAnswered
@@ -93,7 +99,7 @@ final class LeaderHeartbeats implements VotePredicate {
         return count - oldestUnanswered + 1 >= limit();
     }
 
-    /** After how many heartbeats the leader gives up waiting. */
+    /** Returns the number of heartbeats after which the leader stops waiting for responses. */
     int limit() {
         long nanos = context.settings().electionNanos();
         for (Progress other : targets) {
@@ -102,7 +108,7 @@ final class LeaderHeartbeats implements VotePredicate {
         return (int) (nanos / intervalNanos);
     }
 
-    /** True if a member has not answered for its timeout and this many heartbeats. */
+    /** Returns true if a member has not responded for its timeout plus {@code moreBeats} heartbeats. */
     boolean isSilent(Progress other, int moreBeats) {
         return (count - other.answeredBeat() - 1 - moreBeats) * intervalNanos >= timer.timeoutNanos(other.id());
     }

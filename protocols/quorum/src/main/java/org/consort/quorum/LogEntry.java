@@ -3,14 +3,15 @@ package org.consort.quorum;
 import org.consort.Delivery;
 
 /**
- * An entry of the log.
+ * An entry of the Raft log. Each entry has one position in the Raft log, but may occupy any number of indexes of the
+ * group's log.
  *
  * @param term the term in which it was appended
- * @param index the index of the group's log at which it begins, even if it takes none
+ * @param index the index of the group's log at which the entry begins, even if the entry occupies no index
  */
 record LogEntry(long term, long index, EntryContent content) {
 
-    /** The index after it. */
+    /** Returns the next index of the group's log after this entry. */
     long nextIndex() {
         if (content instanceof EntryContent.BlockEntry blockEntry) {
             return blockEntry.block().level() == Delivery.ATOMIC

@@ -8,36 +8,45 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
 
-/** The records of a member's log on disk: each begins with its kind. */
+/** Encodes and decodes the records of a member's log on disk. Each record begins with one byte for its kind. */
 final class LogRecords {
 
-    /** The whole state at the start of a generation; the entries after the base follow. */
+    /**
+     * The record that begins a checkpoint. It contains the term, the vote and the log base, and is followed by the
+     * entries after that base.
+     */
     static final int HEAD = 1;
-    /** Term and vote. */
+    /** A record with the current term and vote. */
     static final int TERM = 2;
-    /** An entry and its position. */
+    /** A record with a log entry and its position. */
     static final int ENTRY = 3;
-    /** The log is truncated from a position on. */
+    /** A record stating that the log was truncated from a position on. */
     static final int CUT = 4;
 
-    /** The log is committed up to a position. It may be committed further. */
+    /** A record stating that the log is committed at least up to a position. */
     static final int COMMIT = 5;
 
-    /** A snapshot replaces a log that was delivered up to a position. */
+    /** A record stating that a received snapshot replaces a log that had been delivered up to a position. */
     static final int REPLACED = 6;
 
-    /** An entry of that log, with its position and the term before it. It stays if it follows the snapshot (§5.1). */
+    /**
+     * A record with an entry of the replaced log, its position, and the term of the preceding entry. On recovery, the
+     * entry is kept only if it continues the snapshot (§5.1).
+     */
     static final int KEPT = 7;
 
-    /** An ordinal that no member has: with it, blocks are written completely, whatever their origin. */
+    /**
+     * An ordinal that no member has. Passing it as the receiver makes the codec write every block in full, whatever its
+     * origin.
+     */
     static final int NOBODY = -1;
 
     /**
      * The content of a {@link #HEAD} record.
      *
-     * @param numbers the last number of each origin up to the base
-     * @param delivered the position up to which the state in the snapshot goes
-     * @param nextIndex the index of the group's log after it
+     * @param numbers the last sequence number of each origin up to the base
+     * @param delivered the last position that the state in the snapshot includes
+     * @param nextIndex the next index of the group's log after the delivered position
      */
     record Head(LogBase base, SequenceNumbers numbers, long delivered, long nextIndex) {}
 

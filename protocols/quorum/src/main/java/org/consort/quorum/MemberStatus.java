@@ -12,8 +12,8 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * What this member knows about the others: whom it suspects, who is proven dead, who has left, and who wants to join or
- * leave.
+ * Tracks the status of the other members as seen by this member: which are suspected, which are proven dead, which have
+ * left, and which have asked to join or to leave.
  */
 final class MemberStatus {
 
@@ -33,12 +33,12 @@ final class MemberStatus {
     private final Map<MemberId, Joiner> joiners = new LinkedHashMap<>();
     private long changes;
 
-    /** Grows with each change of a member's status. */
+    /** Returns a counter that increases with each change of a member's status. */
     long changes() {
         return changes;
     }
 
-    /** Other processes have come into contact, or lost it. */
+    /** Records that the set of other processes that are in contact with this member has changed. */
     void replicasChanged() {
         changes++;
     }
@@ -58,7 +58,7 @@ final class MemberStatus {
         joiners.remove(id);
     }
 
-    /** A member died before it had responded to any other. */
+    /** Records that a member died before it had responded to any other member. */
     void neverEntered(MemberId id) {
         changes++;
         neverEntered.add(id);
@@ -77,7 +77,10 @@ final class MemberStatus {
         }
     }
 
-    /** A view is committed. Members of the previous view that are not in it have departed. */
+    /**
+     * Updates the status for a newly committed view. Members of the previous view that are not in the new view are
+     * marked as departed.
+     */
     void enter(View before, View view) {
         changes++;
         for (Member member : before.members()) {
@@ -102,7 +105,7 @@ final class MemberStatus {
         return crashed.contains(id);
     }
 
-    /** True if it is dead, and has never voted or confirmed an entry. */
+    /** Returns true if the member is dead, and has never voted or acknowledged an entry. */
     boolean hasNeverEntered(MemberId id) {
         return neverEntered.contains(id);
     }
@@ -111,12 +114,12 @@ final class MemberStatus {
         return leaving.contains(id);
     }
 
-    /** True if it was a member of a view and is not any more. */
+    /** Returns true if the process was a member of an earlier view, and has since been removed. */
     boolean isDeparted(MemberId id) {
         return departed.contains(id);
     }
 
-    /** True if suspected or dead: nobody waits for such a member. */
+    /** Returns true if the member is suspected or dead, so that the protocol does not wait for it. */
     boolean isGone(MemberId id) {
         return suspected.contains(id) || crashed.contains(id);
     }
@@ -138,7 +141,10 @@ final class MemberStatus {
         return !joiners.isEmpty();
     }
 
-    /** Joiners with a recent request, whose names are free in a view of these members. */
+    /**
+     * Returns the joiners that have recently requested to join, and whose names are not taken by any of the given
+     * members.
+     */
     List<Member> joiners(List<Member> members, long nowNanos) {
         List<Member> waiting = new ArrayList<>();
         joiners.values().removeIf(joiner -> nowNanos - joiner.requestedNanos > JOIN_REQUEST_TTL_NANOS);

@@ -10,9 +10,9 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
- * Changes the members and voters of the group, at the leader: one step at a time, each a log entry. In memory, every
- * voter is a member: it loses its vote before it is removed. On disk, the voters are fixed, and members come and go
- * without changing them.
+ * Runs at the leader and changes the group's members and voters, one step at a time, with one log entry for each step.
+ * In an in-memory group, every voter is a member, so a member loses its vote before it is removed from the view. In a
+ * durable group, the voters are fixed, and members join and leave without changing the voters.
  */
 final class MembershipChange {
 
@@ -31,8 +31,8 @@ final class MembershipChange {
     private String obstacle = "";
 
     /**
-     * The position of an empty entry that shows whose disks work, for a request that is repeated by
-     * {@link #probeUntilNanos}.
+     * The position of a no-op entry whose acknowledgements show which members' disks work. The same entry is used again
+     * if the request to change the voters is repeated before {@link #probeUntilNanos}.
      */
     private long probeAt;
 
@@ -46,7 +46,7 @@ final class MembershipChange {
         this.leader = leader;
     }
 
-    /** Why a change that is due can't be made; empty if there is no such change. */
+    /** Returns the reason why a necessary change can't be made, or an empty string if no change is blocked. */
     String obstacle() {
         return obstacle;
     }
@@ -73,7 +73,8 @@ final class MembershipChange {
                 || now.equals(new VoterSet(wanted, Stage.FIXED))) {
             return;
         }
-        // A joint configuration can't be withdrawn. If too few disks could store it, it would stop the group.
+        // First check with a no-op entry that enough disks work. A joint configuration can't be withdrawn, so it would
+        // block the group if too few disks could store it.
         if (nowNanos > probeUntilNanos) {
             leader.append(EntryContent.NoOp.AT_ALL);
             probeAt = log.last();
@@ -86,7 +87,10 @@ final class MembershipChange {
         }
     }
 
-    /** Starts the transition to other fixed voters, if the new ones have caught up. Returns true if it did. */
+    /**
+     * Starts the transition to a new set of fixed voters, if the added voters have caught up. Returns true if the
+     * transition was started.
+     */
     private boolean beginFixedTransition(List<VoterId> wanted, Stage stage) {
         List<VoterId> now = log.storedConfig().disks().ids();
         for (VoterId voter : wanted) {
@@ -146,8 +150,9 @@ final class MembershipChange {
     }
 
     /**
-     * True if the log is on disk, and a committed entry may have ended the epoch. The members at that entry are in the
-     * next epoch, and need the rest of this log to begin it.
+     * Returns true if the log is on disk, and a committed entry may have ended the epoch. The membership must not
+     * change then, because the members as of that entry are in the next epoch, and need the rest of this log to begin
+     * it.
      */
     private boolean mayHaveEnded() {
         return context.durable().isDurable()
@@ -176,9 +181,10 @@ final class MembershipChange {
     }
 
     /**
-     * The configuration after a joint one. Members that lose their votes leave the view in the same step. If one of
-     * them is heard again, all keep their votes: it would otherwise stay without one, and the group would depend on
-     * fewer members than it has.
+     * Returns the configuration that follows a joint configuration. Members that lose their votes leave the view in the
+     * same step. If one of those members is no longer due for removal, the change is reverted and all members keep
+     * their votes. That member would otherwise stay in the view without a vote, and the group would depend on fewer
+     * members than it has.
      */
     private VoterConfiguration settled(VoterConfiguration joint) {
         for (Member member : log.view().members()) {
@@ -216,8 +222,9 @@ final class MembershipChange {
     }
 
     /**
-     * Changes the voters before the members. A member that wants to leave stays if the others could not continue
-     * without it. It is still there, so the group orders blocks, and it may leave when another member has joined.
+     * Starts a change of the voters, which must precede the change of the view. A member that wants to leave keeps its
+     * vote if the other members could not continue without it. Because that member is still running, the group keeps
+     * ordering blocks, and the member can leave once another member has joined.
      */
     private void changeVoters() {
         VoterConfiguration config = log.config();
@@ -251,7 +258,10 @@ final class MembershipChange {
         return same;
     }
 
-    /** Starts the transition to other voters. Returns false if they, or the old voters, are not a quorum. */
+    /**
+     * Starts the transition to new voters by appending a joint configuration. Returns false if the new voters or the
+     * old voters can't form a quorum.
+     */
     private boolean beginTransition(VoterConfiguration config, List<Voter> next) {
         VoterConfiguration joint = config.joinedBy(next);
         if (!context.quorum().allows(next, config) || !isAvailable(joint)) {
@@ -262,8 +272,9 @@ final class MembershipChange {
     }
 
     /**
-     * A leader that has restarted enters the view together with its followers, so that a group that was down continues
-     * with a quorum of new members.
+     * Queues the followers of a restarted leader for admission, and returns true, once that leader has requested its
+     * own admission. The leader and its followers enter the view together, so that a group that was down continues with
+     * a quorum of new members.
      */
     private boolean admitsFollowers(long nowNanos) {
         if (status.joiners(List.of(), nowNanos).stream().noneMatch(this::isSelf)) {
@@ -289,7 +300,7 @@ final class MembershipChange {
         int stay = members.size();
         int nextOrdinal = view.nextOrdinal();
         for (Member joiner : status.hasJoiners() ? status.joiners(members, nowNanos) : List.<Member>of()) {
-            // A member that is being removed does not join again: the request to admit it is late.
+            // Do not admit a member that is being removed. The request to admit it is stale.
             boolean known = view.contains(joiner.id()) || delivery.view().contains(joiner.id());
             if (members.size() < VoterConfiguration.VOTER_LIMIT && !known && mayAdd(joiner, members, stay)) {
                 members.add(new Member(nextOrdinal++, joiner.id(), joiner.addresses(), joiner.properties()));
@@ -309,8 +320,9 @@ final class MembershipChange {
     }
 
     /**
-     * With a log in memory, members join one at a time, since each gets its vote with its view: a majority before and
-     * one after have a member in common (§4.1).
+     * Returns true if the joiner may be added to the next view. With a log in memory, members join one at a time,
+     * because each joiner becomes a voter with its view. Any majority before the view then intersects any majority
+     * after it (§4.1).
      */
     private boolean mayAdd(Member joiner, List<Member> members, int stay) {
         if (context.durable().isDurable()) {
@@ -318,14 +330,18 @@ final class MembershipChange {
         }
         List<Voter> next = new ArrayList<>(log.config().voters());
         next.add(new Voter(log.view().nextOrdinal(), joiner.id()));
-        // The view is not committed before all voters hold it. A silent one would stop the group until it is suspected.
+        // The view is not committed until all voters hold it, so a silent voter would block the group until it is
+        // suspected.
         return members.size() == stay
                 && !leader.hasSilentVoter()
                 && next.size() == stay + 1
                 && context.quorum().allows(next, log.config());
     }
 
-    /** True if a member must be removed. The leader never is: it transfers the leadership first. */
+    /**
+     * Returns true if a member must be removed, because it is suspected, dead, replaced or leaving. The leader never
+     * removes itself; it transfers the leadership first.
+     */
     private boolean mustBeRemoved(Member member) {
         return isGone(member) || !isSelf(member) && status.isLeaving(member.id());
     }
@@ -339,7 +355,10 @@ final class MembershipChange {
         return member.id().equals(context.self());
     }
 
-    /** True if a member's log has begun. It may lack the newest entries: under a constant load, it always does. */
+    /**
+     * Returns true if a member's log has been initialized and includes the last view. The member may still lack the
+     * newest entries, because under constant load it never has all of them.
+     */
     private boolean hasBegun(Member member) {
         return isSelf(member) || leader.matched(context.binding().of(member).seat()) >= log.viewAt();
     }

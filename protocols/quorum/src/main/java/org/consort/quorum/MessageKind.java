@@ -1,46 +1,54 @@
 package org.consort.quorum;
 
-/** The kinds of frames. Each begins with {@code kind 1 | timeline 8 | term 8}. */
+/**
+ * The message types of the quorum protocol. Each frame begins with {@code kind 1 | timeline 8 | term 8}, where the
+ * numbers are sizes in bytes.
+ */
 final class MessageKind {
 
-    /** From the leader: entries, and what is committed. */
+    /** From the leader: log entries and the commit position (AppendEntries). */
     static final int APPEND = 1;
-    /** To the leader: entries up to here are held. */
+    /** To the leader: acknowledges that the sender holds the entries up to a position. */
     static final int APPENDED = 2;
-    /** To the leader: the entries do not follow the log here. */
+    /** To the leader: refuses entries because they do not continue the sender's log. */
     static final int REFUSED = 3;
     /** To the leader: blocks to order. */
     static final int SUBMIT = 4;
-    /** From the leader: a block of yours is missing. */
+    /** From the leader: asks the receiver to resend its pending blocks, because the leader is missing one of them. */
     static final int RESEND = 5;
     /** To voters: requests a vote or a pre-vote. */
     static final int REQUEST_VOTE = 6;
-    /** To the candidate: the answer. */
+    /** To the candidate: the response to a request for a vote or a pre-vote. */
     static final int VOTE = 7;
-    /** To all: I can't do anything without a leader. */
+    /**
+     * To all members: the sender can't make progress until a leader contacts it, for example because its log has no
+     * base yet.
+     */
     static final int HELLO = 8;
-    /** To a joiner: your log begins here. */
+    /** To a joiner: the base at which the joiner's log begins. */
     static final int BASE = 9;
     /** To the next leader: start an election now (TimeoutNow in §3.10). */
     static final int TIMEOUT_NOW = 10;
-    /** To the leader: I want to leave. */
+    /** To the leader: the sender wants to leave the group. */
     static final int LEAVE = 11;
     /** To the leader: a process wants to join. */
     static final int ADMIT = 12;
-    /** To a process that is no longer a member. */
+    /** To a process that is no longer a member: notifies it that it has been removed. */
     static final int GONE = 13;
-    /** To the leader: what is committed now? */
+    /** To the leader: requests the commit position for a linearizable read (ReadIndex). */
     static final int READ = 14;
-    /** From the leader: this was committed, and I am still the leader. */
+    /**
+     * From the leader: the position for a linearizable read, sent after the leader has confirmed that it still leads.
+     */
     static final int READABLE = 15;
 
     /**
-     * From the leader: nobody has the entries that you lack, so continue after them: as a witness, or with a snapshot
-     * if the log is on disk.
+     * From the leader: the entries that the receiver lacks are no longer available, so it must continue after them. It
+     * does so as a witness or, if the log is on disk, with a snapshot.
      */
     static final int SKIP = 16;
 
-    /** To all, or to the leader: a member needs the leader of this quiescent group. */
+    /** To all voters, or to the leader: ends the quiescence of an idle group, because a member needs the leader. */
     static final int WAKE = 17;
 
     static final int ENTRY_NO_OP = 0;
@@ -49,13 +57,16 @@ final class MessageKind {
     static final int ENTRY_VIEW = 3;
     static final int ENTRY_CONFIG = 4;
 
-    /** Bytes of a block without its payload. */
+    /** The encoded size of a block without its payload, in bytes. */
     static final int BLOCK_HEADER_BYTES = 30;
 
     /** The minimum size of an entry. */
     static final int MIN_ENTRY_BYTES = 9;
 
-    /** A term beyond this is invalid: there were never so many elections. */
+    /**
+     * The upper limit for terms. A greater term is treated as malformed, because that many elections can't have
+     * occurred.
+     */
     static final long TERM_LIMIT = 1L << 62;
 
     private MessageKind() {}

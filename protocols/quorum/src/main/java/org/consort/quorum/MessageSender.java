@@ -7,7 +7,10 @@ import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.transport.Channel;
 
-/** Sends the short messages. A lost message is repeated by the member that still needs it. */
+/**
+ * Encodes and sends the short messages of the quorum protocol. This class does not retransmit: a member that still
+ * needs a lost message to arrive sends it again.
+ */
 final class MessageSender {
 
     private final GatedContext host;
@@ -100,7 +103,7 @@ final class MessageSender {
         return send(to, begin(MessageKind.GONE).putLong(viewNumber));
     }
 
-    /** A frame without a body: {@link MessageKind#RESEND} or {@link MessageKind#TIMEOUT_NOW}. */
+    /** Sends a frame without a body, such as {@link MessageKind#RESEND} or {@link MessageKind#TIMEOUT_NOW}. */
     boolean plain(MemberId to, int kind) {
         return send(to, begin(kind));
     }

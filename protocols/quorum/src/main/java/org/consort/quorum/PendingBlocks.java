@@ -10,8 +10,8 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 
 /**
- * This member's own blocks, numbered and kept until they are committed. They are sent to the current leader, as often
- * as necessary.
+ * Holds this member's own blocks, with their sequence numbers, until they are committed. The blocks are sent to the
+ * current leader, and are retransmitted as often as necessary.
  */
 final class PendingBlocks {
 
@@ -69,23 +69,26 @@ final class PendingBlocks {
         return Optional.empty();
     }
 
-    /** The last number assigned. */
+    /** Returns the last sequence number that was assigned to a block. */
     long last() {
         return first + blocks.size() - 1;
     }
 
-    /** True if all blocks are in the log of this member. */
+    /** Returns true if all pending blocks have been appended to this member's log. */
     boolean isAllInLog() {
         return log.lastNumber(ordinal) >= last();
     }
 
-    /** Takes over blocks of an earlier epoch, which has delivered those with level {@code BEST_EFFORT} already. */
+    /**
+     * Takes over the pending blocks of an earlier epoch. That epoch has already delivered the {@code BEST_EFFORT}
+     * blocks among them, so they are not delivered again.
+     */
     void resume(List<Block> pending) {
         pending.forEach(this::submit);
         lastDelivered = last();
     }
 
-    /** Delivers new blocks with level {@code BEST_EFFORT}: their origin is the first to see them. */
+    /** Delivers this member's new {@code BEST_EFFORT} blocks locally, without waiting for the leader. */
     void deliverBestEffort(CommitDelivery delivery) {
         if (lastDelivered == last()) {
             return;
@@ -100,7 +103,7 @@ final class PendingBlocks {
         lastDelivered = last();
     }
 
-    /** A block is committed: releases it, and all before it. */
+    /** Releases the committed block with this sequence number, and all earlier blocks. */
     void committed(long number) {
         while (first <= number && !blocks.isEmpty()) {
             Block done = blocks.removeFirst();
@@ -110,7 +113,7 @@ final class PendingBlocks {
         }
     }
 
-    /** What was sent may be lost, so all blocks that are not in the log of this member are sent again. */
+    /** Schedules all blocks that are not in this member's log to be sent again, because earlier frames may be lost. */
     void retransmit() {
         sent = log.lastNumber(ordinal);
     }
@@ -132,7 +135,7 @@ final class PendingBlocks {
         return any;
     }
 
-    /** Sends the leader the blocks that it has not got yet. */
+    /** Sends the leader the blocks that have not been sent to it yet. */
     void sendTo(MemberId leader) {
         sent = Math.max(sent, log.lastNumber(ordinal));
         while (sent < last()) {

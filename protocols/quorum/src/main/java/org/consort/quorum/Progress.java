@@ -2,18 +2,24 @@ package org.consort.quorum;
 
 import org.consort.MemberId;
 
-/** The leader's view of one follower's log, and of the entries in flight to it. */
+/**
+ * The leader's record of the replication state of one follower: how far its log matches, and which entries are in
+ * flight to it.
+ */
 final class Progress {
 
     private static final int REFUSALS_LIMIT = 2;
 
     /**
-     * False while its first snapshot is not known to be on disk. It may then follow the log, but can't vote, lead or
-     * commit.
+     * True once the follower's first snapshot is known to be on disk. Until then, the follower may receive entries, but
+     * it can't vote, lead or count towards a commit.
      */
     boolean hasLog;
 
-    /** For how many consecutive heartbeats a quorum has had to wait for this member without needing it. */
+    /**
+     * The number of consecutive heartbeats for which this follower has held back the group, although a quorum exists
+     * without it.
+     */
     int delayingBeats;
 
     final FollowerPace pace = new FollowerPace();
@@ -34,7 +40,7 @@ final class Progress {
     private long round;
     private long removalNanos = Long.MAX_VALUE;
 
-    /** @param notStarted true for a member whose log has not begun yet: it is sent no entries until it answers */
+    /** @param notStarted true for a member whose log has no base yet; no entries are sent to it until it responds */
     Progress(Voter member, int windowBytes, long next, boolean notStarted) {
         this.id = member.id();
         this.seat = member.seat();
@@ -51,12 +57,17 @@ final class Progress {
         return seat;
     }
 
-    /** The last position at which its log is known to agree; -1 if none is. */
+    /**
+     * Returns the last position up to which the follower's log is known to match the leader's log, or -1 if no match is
+     * known.
+     */
     long matched() {
         return matched;
     }
 
-    /** The last commit position that the member knows; -1 if that is not known. */
+    /**
+     * Returns the last commit position that the follower is assumed to have learned, or -1 if that position is unknown.
+     */
     long knownCommitted() {
         return knownCommitted;
     }
@@ -82,13 +93,19 @@ final class Progress {
         return answeredBeat;
     }
 
-    /** A frame has arrived from the member. Only an answer shows that it also hears the leader. */
+    /**
+     * Records that a frame has arrived from the follower. Only a response proves that the follower also receives the
+     * leader's frames.
+     */
     void recordContact(long beat, boolean isAnswer) {
         lastContactBeat = beat;
         answeredBeat = isAnswer ? beat : answeredBeat;
     }
 
-    /** The link is new or broken, so entries in flight may be lost. Returns how many entries will be sent again. */
+    /**
+     * Restarts replication from the last matched position, because the link is new or broken, so that entries in flight
+     * may be lost. Returns the number of entries that will be sent again.
+     */
     long startOver(long lastPosition) {
         long before = next;
         next = matched < 0 ? Math.min(next, lastPosition + 1) : matched + 1;
@@ -99,13 +116,13 @@ final class Progress {
         return Math.max(0, before - next);
     }
 
-    /** Requests an answer, even if there is nothing new to send. */
+    /** Makes the leader send a frame that requires a response, even if there is nothing new to send. */
     void requestResponse() {
         waiting = false;
         knownCommitted = -1;
     }
 
-    /** The member holds all entries up to a position. */
+    /** Records the follower's acknowledgement that it holds all entries up to a position. */
     void appended(long upTo, long answeredRound, RaftLog log) {
         round = Math.max(round, answeredRound);
         for (long position = Math.max(matched, log.base().position()) + 1; position <= upTo; position++) {
@@ -120,7 +137,10 @@ final class Progress {
         refusals = 0;
     }
 
-    /** The entries that were sent do not follow the member's log. After its commit position, any entries do. */
+    /**
+     * Records that the follower has refused entries because they do not continue its log. Replication restarts after
+     * the follower's commit position, up to which the two logs must match.
+     */
     void refused(long committedThere) {
         matched = Math.max(matched, committedThere);
         next = matched + 1;
@@ -132,19 +152,25 @@ final class Progress {
     }
 
     /**
-     * True if the member refuses everything that it is sent. Then its log does not just contain uncommitted entries of
-     * another leader.
+     * Returns true if the follower has refused several attempts in a row. The cause then can't be merely that its log
+     * contains uncommitted entries of another leader.
      */
     boolean rejectsAllAppends() {
         return refusals > REFUSALS_LIMIT;
     }
 
-    /** True if its last answer was a refusal. Then it may lack even the entry at {@link #matched}. */
+    /**
+     * Returns true if the follower's last response was a refusal. The follower may then lack even the entry at
+     * {@link #matched}.
+     */
     boolean refuses() {
         return refusals > 0;
     }
 
-    /** The member says that its log has not begun, which counts as a refusal. */
+    /**
+     * Records a HELLO message, in which the follower reports that its log has no base yet. The message counts as a
+     * refusal.
+     */
     void onHello() {
         refusals++;
     }
@@ -159,8 +185,8 @@ final class Progress {
     }
 
     /**
-     * True if a frame with this many bytes of entries may take another one. An empty frame may, if {@link #shouldSend}
-     * has entries to send.
+     * Returns true if the window has room for another entry in a frame that already has this many bytes of entries.
+     * This is always true for an empty frame if {@link #shouldSend} has found entries to send.
      */
     boolean hasRoom(int entryBytes) {
         return !notStarted && inFlightBytes + entryBytes < windowBytes;
@@ -174,14 +200,17 @@ final class Progress {
     }
 
     /**
-     * A frame was not sent. A full link signals when it has room; if the link is down, the next heartbeat is soon
-     * enough.
+     * Records that a frame could not be sent. A busy link is retried as soon as it signals that it has room. A link
+     * that is down is retried at the next heartbeat.
      */
     void failed(boolean isBusy) {
         waiting = !isBusy;
     }
 
-    /** The member infers the commit position from the entries that it receives. */
+    /**
+     * Records that the follower can infer this commit position from the entries that it has received, so that it needs
+     * no commit notice.
+     */
     void knows(long committed) {
         if (!probing && knownCommitted >= 0 && next > committed) {
             knownCommitted = Math.max(knownCommitted, committed);
@@ -189,8 +218,8 @@ final class Progress {
     }
 
     /**
-     * The member is in neither the view nor the configuration. Returns true when it has had enough time to learn of
-     * that.
+     * Starts or checks the grace period of a follower that is in neither the view nor the configuration. Returns true
+     * when the follower has had enough time to learn of its removal.
      */
     boolean isOver(long nowNanos, long timeoutNanos) {
         if (removalNanos == Long.MAX_VALUE) {
@@ -199,7 +228,7 @@ final class Progress {
         return nowNanos >= removalNanos;
     }
 
-    /** The member is in the view or the configuration, again or still. */
+    /** Cancels the grace period for a removal, because the follower is in the view or in the configuration. */
     void stays() {
         removalNanos = Long.MAX_VALUE;
     }

@@ -4,8 +4,8 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * Decides how many voters are enough. Any two quorums of one configuration share a living voter, provided that evidence
- * of death is true; see {@code docs/internals/adr/0010-half-the-voters.md}.
+ * Decides whether a set of voters is a quorum. Any two quorums of one configuration have a live voter in common,
+ * provided that the evidence of crashes is correct; see {@code docs/internals/adr/0010-half-the-voters.md}.
  */
 final class Quorum {
 
@@ -26,21 +26,27 @@ final class Quorum {
         return n / 2 + 1;
     }
 
-    /** True if the voters that agree may elect, or commit, under a configuration. */
+    /**
+     * Returns true if the selected voters are a quorum of the configuration, so that they can elect a leader or commit
+     * an entry.
+     */
     boolean of(VoterConfiguration config, VotePredicate votes) {
         return of(config, votes, true);
     }
 
-    /** The same, but half of the voters may not be enough, even if the others are dead. */
+    /**
+     * Returns true if the selected voters are a quorum of the configuration. If {@code isHalfEnough} is false, exactly
+     * half of the voters are not a quorum, even if the other half is proven dead.
+     */
     boolean of(VoterConfiguration config, VotePredicate votes, boolean isHalfEnough) {
         return of(config.voters(), votes, isHalfEnough)
                 && (!config.isJoint() || of(config.former(), votes, isHalfEnough));
     }
 
     /**
-     * True if a leader and one other voter are a quorum. Then the other knows by itself what is committed: everything
-     * that it has received, since the leader had that before. This does not hold with a log on disk, whose entries a
-     * leader sends before they are stable on its own disk. See
+     * Returns true if the leader and one other voter together are a quorum. That voter can then infer that every entry
+     * that it has received is committed, because the leader already had the entry. This does not hold with a log on
+     * disk, because the leader sends entries before they are stable on its own disk. See
      * {@code docs/internals/adr/0036-follower-commit-in-small-groups.md}.
      */
     boolean ofTwo(VoterConfiguration config, int leader, int other) {
@@ -55,8 +61,8 @@ final class Quorum {
     }
 
     /**
-     * True if the policy allows these to be the next voters. Under a static policy, a group whose voters are all
-     * available may agree on anything.
+     * Returns true if the policy allows {@code next} to become the voters. Under a static policy, the new voters must
+     * include a majority of the configured names, unless all current voters are available.
      */
     boolean allows(List<Voter> next, VoterConfiguration now) {
         if (policy != View.Policy.STATIC) {
@@ -88,15 +94,16 @@ final class Quorum {
     }
 
     /**
-     * False for a voter that died before it had started, and so was in no quorum. A member that knows this needs only a
-     * majority of the rest. That intersects every majority of all voters, and of any subset that other members may
-     * count.
+     * Returns true if the voter counts towards the size of the configuration. A voter that died before it had started
+     * does not count, because it was never part of a quorum. A member that has learned this needs only a majority of
+     * the remaining voters. Such a majority intersects every majority of all voters, and every majority of any subset
+     * that other members may count.
      */
     private boolean counts(Voter voter) {
         return hasFixedVoters || !status.hasNeverEntered(voter.id());
     }
 
-    /** True if exactly half are proven dead, and all others agree. */
+    /** Returns true if exactly half of the voters are proven dead, and all remaining voters agree. */
     private boolean isLivingHalf(List<Voter> voters, VotePredicate votes, int counted) {
         int dead = 0;
         for (Voter voter : voters) {

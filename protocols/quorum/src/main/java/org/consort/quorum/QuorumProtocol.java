@@ -20,7 +20,8 @@ import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders blocks in the log of a leader. An entry is committed when a quorum of the voters holds it.
+ * The Raft implementation of the protocol SPI. A leader orders the blocks in its log, and an entry is committed when a
+ * quorum of the voters holds it. This class forwards the host's calls to a {@code RaftMachine}.
  *
  * <p>See {@code docs/internals/quorum.md}.
  */

@@ -7,19 +7,20 @@ import org.consort.spi.Settings;
  * The settings of the quorum protocol.
  *
  * @param windowBytes how many bytes of its own blocks a member may have in flight, and how many bytes of all blocks a
- *     leader sends to one member ahead of its answers
- * @param logBytes how many bytes are kept for the slowest member before the others wait for it; 0 if the memory budget
- *     decides
- * @param minSilenceNanos the configured election timeout, or 0: the host's response timeout applies if it is longer
- * @param storage what outlives a process
+ *     leader sends to one member without an acknowledgement
+ * @param logBytes how many bytes are kept for the slowest member before the other members wait for it; 0 if the memory
+ *     budget decides
+ * @param minSilenceNanos the configured election timeout, or 0 if none is set; the host's response timeout applies
+ *     instead if it is longer
+ * @param storage whether the term, the vote and the log are kept in memory or on disk
  */
 record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Storage storage) {
 
     /** Where term, vote and log are kept. */
     enum Storage {
-        /** In memory: they are lost with the process. */
+        /** The term, vote and log are kept in memory, and are lost when the process ends. */
         MEMORY,
-        /** On disk, and stable before any other member learns of them. */
+        /** The term, vote and log are kept on disk, and are stable before any other member learns of them. */
         DURABLE
     }
 
@@ -38,11 +39,12 @@ record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Stor
     }
 
     /**
-     * The limit of the log, if the memory budget allows this much. A log that holds only a few windows would make
-     * healthy members seem slow.
+     * Returns the maximum size of the retained log for the given memory budget. By default it is at least eight
+     * windows, because a log that holds only a few windows would make healthy members appear slow.
      */
     long logLimitBytes(long budgetBytes) {
-        // A checkpoint copies the log on its way to the disk.
+        // A durable log gets only half of the budget, because a checkpoint holds a second copy of the log while it is
+        // written to disk.
         long affordable = isDurable() ? budgetBytes / 2 : budgetBytes;
         return logBytes > 0 ? logBytes : Math.min(DEFAULT_LOG_BYTES, Math.max(8L * windowBytes, affordable));
     }
@@ -52,14 +54,17 @@ record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Stor
     }
 
     /**
-     * How long a whole election may take, with its writes to disk. Other steps that are not urgent are repeated after
-     * this time, too.
+     * Returns how long a whole election may take, including its writes to disk. The same interval is used to retry
+     * other steps that are not urgent.
      */
     long electionNanos() {
         return minSilenceNanos == 0 ? ELECTION_NANOS : minSilenceNanos;
     }
 
-    /** The heartbeat interval of a leader that has nothing to send, if members wait at least so long for it. */
+    /**
+     * Returns the heartbeat interval of a leader that has nothing to send, given that the followers wait at least
+     * {@code responseNanos} for a heartbeat.
+     */
     long heartbeatNanos(long responseNanos) {
         return Math.min(electionNanos() / BEATS, Math.max(minSilenceNanos, responseNanos) / 3);
     }

@@ -4,7 +4,7 @@ import org.consort.MemberId;
 import org.consort.spi.protocol.GatedContext;
 
 /**
- * The context that the parts of one machine share.
+ * The objects that all parts of one member's Raft state machine share.
  *
  * @param seat see {@link Voter#seat}
  */
@@ -21,7 +21,7 @@ record RaftContext(
         DurableState durable,
         VoterBinding binding) {
 
-    /** How many bytes are kept for the slowest member. */
+    /** Returns the maximum number of bytes of the log that are retained for the slowest member. */
     long logLimitBytes() {
         return settings.logLimitBytes(host.logBudgetBytes());
     }

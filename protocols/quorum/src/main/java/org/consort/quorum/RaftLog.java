@@ -7,14 +7,15 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of the replicated log that this member holds, after a base. Positions are consecutive. The log retains the
- * slab of each block in it.
+ * This member's in-memory copy of the Raft log, which consists of a base and the entries after it. Positions are
+ * consecutive. The log retains the slab of each block that it contains.
  *
- * <p>All changes to state that must be stable before it is acknowledged are made here and in {@link TermState}.
+ * <p>All changes to persistent state, which must be stable before it is acknowledged, are made in this class and in
+ * {@link TermState}.
  */
 final class RaftLog {
 
-    /** The memory that an entry takes besides its block. */
+    /** The estimated memory overhead of an entry, in addition to the bytes of its block. */
     private static final int ENTRY_BYTES = 256;
 
     private final DurableState durable;
@@ -33,9 +34,15 @@ final class RaftLog {
     private SequenceNumbers numbers = new SequenceNumbers();
     private long changes;
 
-    /** The entries up to here are kept only for nodes outside the view. */
+    /**
+     * The position up to which all members of the view hold the log. The entries up to this position are retained only
+     * for nodes that are outside the view.
+     */
     private long held = -1;
-    /** True if the base is at the position of its view. A member that begins with that view then begins at the base. */
+    /**
+     * True if the entry at the base position is the base's view itself. A joiner that starts with that view can then
+     * start its log at the base.
+     */
     private boolean beginsWithView = true;
 
     RaftLog(LogBase base, DurableState durable, VoterBinding binding) {
@@ -69,7 +76,7 @@ final class RaftLog {
         beginsWithView = false;
     }
 
-    /** Grows when the view, the configuration or the replicas change. */
+    /** Returns a counter that increases whenever the view, the configuration or the replicas change. */
     long changes() {
         return changes;
     }
@@ -101,12 +108,12 @@ final class RaftLog {
         return size == 0 ? base.nextIndex() : at(last()).nextIndex();
     }
 
-    /** The term of a position, from the base to the last. */
+    /** Returns the term of a position, which must be between the base and the last position, inclusive. */
     long termAt(long position) {
         return position == base.position() ? base.term() : at(position).term();
     }
 
-    /** An entry after the base. */
+    /** Returns the entry at a position, which must be after the base. */
     LogEntry at(long position) {
         long offset = position - base.position() - 1;
         LogEntry found = offset < 0 || offset >= size ? null : ring[slot(offset)];
@@ -121,38 +128,50 @@ final class RaftLog {
         return view;
     }
 
-    /** The ordinal of a member in that view; -1 if it is not in it. */
+    /** Returns the ordinal of a member in the last view of the log, or -1 if the member is not in that view. */
     int ordinalOf(MemberId member) {
         int rank = view.rankOf(member);
         return rank < 0 ? -1 : view.members().get(rank).ordinal();
     }
 
-    /** The position of that view; not after the base if the view is older than the log. */
+    /**
+     * Returns the position of the last view. If that view has been compacted, the result is at or before the base
+     * position.
+     */
     long viewAt() {
         return viewAt;
     }
 
-    /** True if the last view has members that get their votes with it, and is not known to be committed. */
+    /**
+     * Returns true if the last view is not known to be committed, and contains joiners that become voters when it is
+     * committed.
+     */
     boolean isAdmitting() {
         return viewAt > committed
                 && !durable.isDurable()
                 && view.members().stream().anyMatch(member -> !config.has(member.ordinal()));
     }
 
-    /** The configuration that is in effect if the last view is committed, which this member may not know. */
+    /**
+     * Returns the configuration that is in effect if the last view is committed. The view may already be committed
+     * without this member knowing it.
+     */
     VoterConfiguration nextConfig() {
         return isAdmitting() ? config.withAllOf(view) : bound;
     }
 
     /**
-     * The configuration in effect: the last one in the log, committed or not (§4.1). With a log in memory, a view also
-     * gives the members that are new in it a vote, as soon as it is committed.
+     * Returns the configuration in effect, which is the last configuration in the log, committed or not (§4.1). With a
+     * log in memory, the new members of a view also become voters as soon as that view is committed.
      */
     VoterConfiguration config() {
         return bound;
     }
 
-    /** The same configuration as the log has it: with disks instead of members, if the group is durable. */
+    /**
+     * Returns the configuration in effect, in the form in which the log stores it. In a durable group, this form names
+     * disks instead of members.
+     */
     VoterConfiguration storedConfig() {
         return config;
     }
@@ -162,7 +181,9 @@ final class RaftLog {
         return durable.isDurable() ? binding.bind(stored) : stored;
     }
 
-    /** Called when the last view or configuration has changed. */
+    /**
+     * Recomputes which process runs on each voter's disk. Called when the last view or the configuration has changed.
+     */
     private void bind(boolean isViewCommitted) {
         if (durable.isDurable()) {
             binding.enter(view, isViewCommitted);
@@ -175,17 +196,17 @@ final class RaftLog {
         return configAt;
     }
 
-    /** The last number of an origin in the log. */
+    /** Returns the sequence number of the last block in the log from the member with this ordinal. */
     long lastNumber(int ordinal) {
         return numbers.of(ordinal);
     }
 
-    /** How much memory the blocks take. */
+    /** Returns the total size of the blocks in the log, in bytes. */
     long bytes() {
         return bytes;
     }
 
-    /** How much memory the blocks of some entries take. */
+    /** Returns the total size of the blocks in {@code count} entries, starting at the position {@code from}. */
     long bytes(long from, int count) {
         long sum = 0;
         for (int i = 0; i < count; i++) {
@@ -219,7 +240,7 @@ final class RaftLog {
         return entry;
     }
 
-    /** Everything up to a position is committed. */
+    /** Records that all entries up to a position are committed. */
     void committed(long upTo) {
         boolean isChanging = viewAt > committed;
         committed = Math.max(committed, upTo);
@@ -228,7 +249,10 @@ final class RaftLog {
         }
     }
 
-    /** The configuration after a view is committed. On disk, views do not change it. */
+    /**
+     * Returns the configuration that is in effect after a view is committed. In a durable group, views do not change
+     * the configuration.
+     */
     private VoterConfiguration withJoiners(VoterConfiguration then, View before, View after) {
         return durable.isDurable() ? then : then.withJoinersOf(after, before);
     }
@@ -253,8 +277,9 @@ final class RaftLog {
     }
 
     /**
-     * Discards the entries up to a position, which all members hold. While a node with a log on disk is outside the
-     * view, they may still fill most of the limit, so that it needs no snapshot when it returns.
+     * Discards the entries up to a position, which all members must hold. While a node of a durable group is outside
+     * the view, the entries are instead retained until they fill most of the limit, so that the node needs no snapshot
+     * when it returns.
      */
     void compact(long upTo, long limitBytes) {
         long to = Math.min(upTo, last());
@@ -295,7 +320,10 @@ final class RaftLog {
                         .anyMatch(member -> view.member(member.name()).isEmpty());
     }
 
-    /** Copies the blocks that stay for long. Each would otherwise keep a whole buffer of the network in use. */
+    /**
+     * Copies the blocks that will be retained for a long time to the heap. Each block would otherwise keep a whole
+     * network buffer in use.
+     */
     private void detach(long upTo) {
         for (held = held(); held < upTo; held++) {
             LogEntry entry = at(held + 1);
@@ -324,8 +352,8 @@ final class RaftLog {
     }
 
     /**
-     * The base of a member that begins with the view at a position; or with what was in effect before the configuration
-     * there.
+     * Returns the log base at a position, for a member that starts with the view at that position. If the entry at the
+     * position is a configuration, the base contains the configuration that was in effect before that entry.
      */
     LogBase baseAt(long position) {
         if (position == base.position()) {
@@ -354,12 +382,12 @@ final class RaftLog {
                 : before;
     }
 
-    /** Whether this log has, or has had, the entry of this term at this position. */
+    /** Returns true if this log contains an entry of this term at this position, or contained it before compaction. */
     boolean reaches(long position, long term) {
         return position < base.position() ? term <= base.term() : position <= last() && termAt(position) == term;
     }
 
-    /** The last number of each origin up to a position. */
+    /** Returns the last sequence number of each origin up to a position. */
     SequenceNumbers numbersAt(long position) {
         SequenceNumbers then = numbers.copy();
         for (long behind = last(); behind > position; behind--) {

@@ -15,7 +15,10 @@ import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
-/** The Raft state machine of one member: its parts, and what they do after each input. */
+/**
+ * The Raft state machine of one member. It creates and connects the parts, such as the log, the election and the leader
+ * and follower roles, and drives them after each input.
+ */
 final class RaftMachine {
 
     private static final long LEAVE_NANOS = 50_000_000L;
@@ -37,13 +40,16 @@ final class RaftMachine {
     private @Nullable MembershipChange changes;
     private boolean leaving;
 
-    /** Whether other members may still be quiescent. The leader may have woken only some of them before it failed. */
+    /**
+     * True if this member still has to wake the other members, because they may be quiescent. The leader may have woken
+     * only some of them before it failed.
+     */
     private boolean owesWake;
 
     private long leaveDueNanos = Long.MIN_VALUE;
     private long readDueNanos = Long.MAX_VALUE;
 
-    /** @param recovered what an earlier process had on disk, if anything */
+    /** @param recovered the records that an earlier process has left on disk, if any */
     RaftMachine(
             QuorumSettings settings, Member self, GatedContext host, EpochStart epochStart, RecoveredState recovered) {
         View view = epochStart.view();
@@ -94,8 +100,8 @@ final class RaftMachine {
     }
 
     /**
-     * All members of a new group, or of a new epoch, start with the same base. A joiner starts right after its view,
-     * and learns the rest of its base from the leader.
+     * Returns the initial log base. All members of a new group or a new epoch start with the same base. A joiner starts
+     * right after its view, and learns the rest of its base from the leader.
      */
     private static LogBase baseOf(EpochStart epochStart, QuorumSettings settings) {
         View view = epochStart.view();
@@ -125,8 +131,9 @@ final class RaftMachine {
     }
 
     /**
-     * Starts as if all members had voted for the oldest one: an epoch begins without a round trip, and all logs match,
-     * since they are empty. A durable vote must be on disk, so with durable storage there is a real election.
+     * Starts the first term as if all members had voted for the oldest member. The epoch thus begins without a round
+     * trip, and all logs match because they are empty. With durable storage, a real election is held instead, because a
+     * vote must be on disk.
      */
     private void open(MemberId oldest) {
         term.open(oldest, oldest.equals(context.self()));
@@ -178,7 +185,10 @@ final class RaftMachine {
         }
     }
 
-    /** Whether this process stores the entries of the present term, so that the group would not have to wait for it. */
+    /**
+     * Returns true if this process has caught up and is storing the entries of the current term, so that the group
+     * would not have to wait for it after admitting it.
+     */
     private boolean isInStep() {
         return durable.failureReason().isEmpty() && (leader == null ? follower.hasCaughtUp() : leader.isEstablished());
     }
@@ -208,7 +218,7 @@ final class RaftMachine {
         return true;
     }
 
-    /** Everything that was stored before this sync is stable. */
+    /** Called when everything that was stored before the sync with this token is stable. */
     void stored(long token) {
         if (!durable.isBegun()) {
             follower.retransmit();
@@ -221,8 +231,8 @@ final class RaftMachine {
     }
 
     /**
-     * A leader whose disk fails hands over as soon as the others commit without it. Before that, no other leader would
-     * do better.
+     * Transfers the leadership if this leader's disk is failing, as soon as the other members have committed an entry
+     * without it. Until then, there is no evidence that another leader would do better.
      */
     private void resignIfDiskFails(Leader now) {
         if (!durable.failureReason().isEmpty() && delivery.committed() > durable.stable()) {
@@ -240,13 +250,13 @@ final class RaftMachine {
         added.forEach(replica -> linkUp(replica.id()));
     }
 
-    /** Called after every input: runs until nothing more follows from it. */
+    /** Runs the state machine until it can make no further progress. Called after every input. */
     void advance(long nowNanos) {
         if (!context.host().isOut()) {
             step(nowNanos);
         }
         if (durable.isDurable() && (context.host().isOut() || context.host().isOver())) {
-            // There may be no further burst.
+            // Write the commit position now, because the host may not call flush again.
             durable.flush(term, delivery.committed());
         }
     }
@@ -279,7 +289,7 @@ final class RaftMachine {
         }
     }
 
-    /** The leader has nothing to send, and stops its heartbeats. */
+    /** Suspends the election timer, because the leader has announced that it is idle and is stopping its heartbeats. */
     void quiesce() {
         timer.suspend();
         owesWake = true;
@@ -301,7 +311,10 @@ final class RaftMachine {
                 || !durable.failureReason().isEmpty();
     }
 
-    /** All voters have to watch the leader, because this member may not be the one that can replace it first. */
+    /**
+     * Ends quiescence at all voters. All of them have to monitor the leader again, because another voter may be the
+     * first that is able to replace a failed leader.
+     */
     private void wakeAll(long nowNanos) {
         owesWake = false;
         timer.resume(nowNanos);
@@ -312,7 +325,10 @@ final class RaftMachine {
         }
     }
 
-    /** Runs before the host asks whether this member accepts more: there may be room now. */
+    /**
+     * Discards the entries that all members hold. This runs before the host asks whether this member accepts more
+     * blocks, because it may free room in the log.
+     */
     private void compact() {
         Leader now = leader;
         if (now != null) {
@@ -323,8 +339,9 @@ final class RaftMachine {
     }
 
     /**
-     * Sends everything that is waiting. A vote, a request for one, and a leader's entries depend on its term: they wait
-     * until the term is stable (§3.8). A follower does not wait for its first snapshot; see {@link Follower#held}.
+     * Sends all pending messages at the end of a burst. Votes, vote requests and a leader's entries depend on the
+     * current term, so they are held back until the term is stable on disk (§3.8). A follower does not wait for its
+     * first snapshot to become stable; see {@link Follower#held}.
      */
     void burstEnd(long nowNanos) {
         durable.sync(term, delivery.committed(), nowNanos);
@@ -377,12 +394,13 @@ final class RaftMachine {
     }
 
     /**
-     * The end of the log. Of the members that can be reached, one that could be elected holds everything that was ever
-     * committed among them (§3.6.1).
+     * Returns the undelivered end of the log, ranked by its last term and position. Among the reachable members, a
+     * member that could win an election holds every committed entry that any of them holds (§3.6.1).
      */
     UndeliveredTail salvage() {
         if (delivery.isWitness()) {
-            // Its entries do not follow its state. It ranks with a joiner whose log has not begun.
+            // A witness has skipped entries, so its log does not continue its state. It gets the same rank as a joiner
+            // whose log has no base yet.
             return new UndeliveredTail(List.of(0L, -1L), List.of());
         }
         List<UndeliveredTail.Entry> entries = new ArrayList<>();
@@ -414,7 +432,10 @@ final class RaftMachine {
         return now.appendOwn() | now.commit() | how.step(nowNanos);
     }
 
-    /** Starts or ends the leadership of this member, and forgets what was known about an earlier leader's log. */
+    /**
+     * Creates or discards the leader state when this member's role has changed, and discards what was recorded about an
+     * earlier leader's log.
+     */
     private void updateRole(long nowNanos) {
         Leader now = leader;
         if (now != null && (!term.isLeading() || now.term() != term.number())) {
@@ -445,7 +466,10 @@ final class RaftMachine {
         }
     }
 
-    /** Nobody could take over from such a member, so it leaves without a view once its blocks are delivered. */
+    /**
+     * Returns true if this member is the leader and the only fixed voter, and all of its blocks are delivered. No other
+     * member could take over from it, so it leaves without a view change.
+     */
     private boolean isOnlyFixedVoter() {
         return durable.isDurable()
                 && term.isLeading()
@@ -455,8 +479,9 @@ final class RaftMachine {
     }
 
     /**
-     * True if this member may ask the leader to remove it: only after its own blocks are in the log, and, like every
-     * message, only while its term is stable. Otherwise the deadline would be due all the time.
+     * Returns true if this member wants to leave and may now ask the leader to remove it. Its own blocks must be in the
+     * log and, as for every message, its term must be stable. If these conditions were not checked here, the deadline
+     * for the request would remain due continuously.
      */
     private boolean requestsLeave() {
         return leaving

@@ -6,15 +6,16 @@ import java.util.List;
 import org.consort.MemberId;
 
 /**
- * Linearizable reads without a log entry (§6.4). The leader notes the commit position, confirms that it is still the
- * leader, and answers. The member that asked then waits until it has delivered everything up to that position.
+ * Implements linearizable reads without a log entry (§6.4). The leader records the commit position, confirms with a
+ * heartbeat round that it is still the leader, and responds with that position. The requesting member then waits until
+ * it has delivered all entries up to the position.
  */
 final class ReadIndex {
 
     /** Maximum number of concurrent reads; more are refused. */
     private static final int LIMIT = 1 << 12;
 
-    /** A read of this member. */
+    /** A pending read that this member has requested. */
     private static final class ReadRequest {
         final long token;
         long position = -1;
@@ -38,7 +39,7 @@ final class ReadIndex {
         this.delivery = delivery;
     }
 
-    /** This member wants to read. Returns false if too many reads are waiting. */
+    /** Registers a read of this member. Returns false if too many reads are waiting. */
     boolean request(long token) {
         return own.size() < LIMIT && own.add(new ReadRequest(token));
     }
@@ -48,27 +49,33 @@ final class ReadIndex {
         return own.isEmpty();
     }
 
-    /** Requests may be lost, so they are sent again. */
+    /** Schedules the unanswered read requests to be sent again, because they may be lost. */
     void retransmit() {
         for (ReadRequest asked : own) {
             asked.sent = false;
         }
     }
 
-    /** The leader has changed, or there is none: unanswered reads are requested again. */
+    /**
+     * Drops the requests that this member had to answer as the leader, and schedules its own unanswered reads to be
+     * sent again. Called when this member gains or loses the leadership.
+     */
     void forgetOthers() {
         open.clear();
         retransmit();
     }
 
-    /** A member wants to know the commit position. A new leader answers when its first entry is committed. */
+    /**
+     * Handles a member's request for the read position. A new leader responds only when the first entry of its term is
+     * committed.
+     */
     void onRequest(MemberId from, long token, Leader leader) {
         if (open.size() < LIMIT) {
             open.add(new Open(from, token, leader.readable(), leader.startHeartbeatRound()));
         }
     }
 
-    /** The leader's answer. */
+    /** Records the leader's response, which is the position that this member must deliver before it may read. */
     void onResponse(long token, long position) {
         for (ReadRequest asked : own) {
             if (asked.token == token && asked.position < 0) {
@@ -86,7 +93,10 @@ final class ReadIndex {
         }
     }
 
-    /** At the leader: handles its own reads, and answers the confirmed ones. */
+    /**
+     * At the leader: starts the leader's own reads, and responds to all requests whose heartbeat round a quorum has
+     * confirmed.
+     */
     void lead(Leader leader) {
         for (ReadRequest asked : own) {
             if (!asked.sent && asked.position < 0 && leader.isEstablished()) {
@@ -108,7 +118,7 @@ final class ReadIndex {
         }
     }
 
-    /** Reports the reads that can be done now. */
+    /** Reports to the host each read whose position has been delivered. */
     void advance() {
         for (Iterator<ReadRequest> each = own.iterator(); each.hasNext(); ) {
             ReadRequest asked = each.next();

@@ -9,19 +9,22 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.EpochStart;
 
-/** The records of an earlier process, from which a machine is restored. */
+/**
+ * Collects the records that an earlier process has written to disk, and replays them to restore the Raft state after a
+ * restart.
+ */
 final class RecoveredState {
 
     private record Held(Slab slab, int offset, int length) {}
 
     private final List<Held> records = new ArrayList<>();
 
-    /** Keeps a record. */
+    /** Adds a record, and retains its slab. */
     void add(Slab slab, int offset, int length) {
         records.add(new Held(slab.retain(), offset, length));
     }
 
-    /** The first head: where the log begins; empty if nothing was recovered. */
+    /** Returns the first head record, which defines where the log begins, or empty if nothing was recovered. */
     Optional<LogRecords.Head> head(EpochStart epochStart) {
         if (records.isEmpty()) {
             return Optional.empty();
@@ -35,8 +38,8 @@ final class RecoveredState {
     }
 
     /**
-     * Replays all records into a log that starts at the base of the first head. Returns a position up to which it is
-     * committed.
+     * Replays all records into a log that starts at the base of the first head record. Returns a position up to which
+     * the log is known to be committed.
      */
     long replay(RaftLog log, TermState term, View like) {
         long committed = 0;

@@ -14,7 +14,7 @@ final class ReplicationTargets implements Iterable<Progress> {
     private long stuckAt = Long.MIN_VALUE;
     private int stuckBeats;
 
-    /** Replaces an earlier process in the same seat. */
+    /** Adds a follower, and removes any earlier process that has the same voter seat. */
     void add(Progress other) {
         all.remove(find(other.seat()));
         all.add(other);
@@ -50,8 +50,8 @@ final class ReplicationTargets implements Iterable<Progress> {
     }
 
     /**
-     * Returns the slowest member that the others wait for, if there has been one without progress for this many
-     * consecutive heartbeats; otherwise null. Must be called at each heartbeat.
+     * Returns the slowest of the members that the group is waiting for, if the slowest position has not advanced for
+     * this many consecutive heartbeats; otherwise null. Must be called at each heartbeat.
      */
     @Nullable
     Progress stuck(Predicate<Progress> areAwaited, int beats) {

@@ -1,10 +1,10 @@
 package org.consort.quorum;
 
 /**
- * How far the leader may replicate beyond the commit position: about what the group can commit in a round trip plus 100
- * ms. The members' send windows usually keep it below that. But each member may always submit a block, and the leader
- * sends each block to all. In a large group on a slow link, that excess has to wait in the log, where it delays no
- * heartbeats and no reads.
+ * Limits how far beyond the commit position the leader may replicate. The limit is about the amount that the group can
+ * commit in one round trip plus 100 ms. The members' send windows usually keep the traffic below this limit. But each
+ * member may always submit one block, and the leader sends each block to all members. In a large group on a slow link,
+ * the excess has to wait in the log, where it does not delay heartbeats or reads.
  */
 final class ReplicationWindow {
 
@@ -12,7 +12,10 @@ final class ReplicationWindow {
     private static final int MIN_BYTES = 32 << 10;
     private static final int INITIAL_BYTES = 128 << 10;
 
-    /** With less traffic than this, a round trip shows the distance, and not a queue. */
+    /**
+     * The load threshold. With less traffic than this, a measured round trip reflects the network latency, and not
+     * queueing.
+     */
     private static final int LOAD_BYTES = 4 << 10;
 
     private static final long NONE = Long.MAX_VALUE;
@@ -22,16 +25,19 @@ final class ReplicationWindow {
     private long released;
     private long inFlightBytes;
 
-    /** The committed bytes, which decay with time. */
+    /** The number of recently committed bytes, which decays with time. */
     private double recentBytes;
 
-    /** It outlasts a pause, so that the next burst does not start slowly. Only a late commit lowers it. */
+    /**
+     * The current limit for the bytes in flight. It does not decay while the group is idle, so that the next burst does
+     * not start slowly. Only a late commit lowers it.
+     */
     private double limitBytes = INITIAL_BYTES;
 
     private long updatedNanos;
     private long distanceNanos;
 
-    // One entry at a time is timed.
+    // The state of the round-trip measurement. Only one entry is timed at a time.
     private long timed = NONE;
     private long timedNanos;
     private boolean isUnloaded;
@@ -42,19 +48,22 @@ final class ReplicationWindow {
         this.released = committed;
     }
 
-    /** The last position that may have been sent. */
+    /** Returns the last position that has been released for sending, and so may have been sent. */
     long released() {
         return released;
     }
 
-    /** Releases the whole log, because its last entry may be needed to commit anything. */
+    /**
+     * Releases the whole log for sending, regardless of the limit, because the last entry may be needed to commit
+     * anything.
+     */
     void releaseAll() {
         while (released < log.last()) {
             releaseNext();
         }
     }
 
-    /** Call it before the log can be compacted up to this position. */
+    /** Records a new commit position. Must be called before the log can be compacted up to that position. */
     void commit(long position) {
         long bytes = log.bytes(committed + 1, (int) (Math.min(position, released) - committed));
         inFlightBytes -= bytes;
@@ -63,7 +72,7 @@ final class ReplicationWindow {
         released = Math.max(released, position);
     }
 
-    /** Releases what fits. Call it at the end of each burst. */
+    /** Releases as many entries for sending as the limit allows. Call this method at the end of each burst. */
     void advance(long nowNanos) {
         double horizonNanos = QUEUE_NANOS + distanceNanos;
         recentBytes *= horizonNanos / (horizonNanos + Math.max(0, nowNanos - updatedNanos));

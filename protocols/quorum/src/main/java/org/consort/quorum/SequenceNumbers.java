@@ -4,7 +4,7 @@ import java.util.Arrays;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
-/** The last number of each origin in a log, by ordinal. */
+/** Maps the ordinal of each member to the sequence number of its last block in a log. */
 final class SequenceNumbers {
 
     private static final int LIMIT = 1 << 12;
@@ -13,7 +13,7 @@ final class SequenceNumbers {
     private long[] last = new long[8];
     private int size;
 
-    /** The last number of an origin; 0 if it has none. */
+    /** Returns the last sequence number of the member with this ordinal, or 0 if it has none. */
     long of(int ordinal) {
         int at = find(ordinal);
         return at < 0 ? 0 : last[at];
@@ -32,7 +32,7 @@ final class SequenceNumbers {
         last[at] = number;
     }
 
-    /** Forgets an origin that will never return. */
+    /** Removes the entry of a member that has left the view. Its ordinal is never used again. */
     void forget(int ordinal) {
         int at = find(ordinal);
         if (at >= 0) {

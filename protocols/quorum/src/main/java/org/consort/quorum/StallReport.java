@@ -1,12 +1,15 @@
 package org.consort.quorum;
 
-/** Tells the operator why the group can't continue, and for which members it waits. */
+/**
+ * Detects that the group is stalled, and reports to the operator why it can't continue and which members it is waiting
+ * for.
+ */
 final class StallReport {
 
     private static final String WITNESS =
             "this member has missed entries, and rejoins when the group no longer needs its vote";
 
-    /** Slow disks get this many timeouts to store an entry. */
+    /** Disks may take this many timeouts to store an entry before a stall is reported. */
     private static final int DISK_FACTOR = 4;
 
     private final RaftContext context;
@@ -36,8 +39,8 @@ final class StallReport {
     /**
      * Finds out whether the group is stalled, and reports why.
      *
-     * @param leaderIsStuck whether another member, as the leader, has said that it can't commit
-     * @param obstacle what prevents a change that this leader has to make
+     * @param leaderIsStuck true if the leader is another member, and has reported that it can't commit
+     * @param obstacle the reason why this leader can't make a necessary membership change; empty if there is none
      */
     void update(boolean leaderIsStuck, String obstacle, long nowNanos) {
         if (context.term().hasLeader()) {

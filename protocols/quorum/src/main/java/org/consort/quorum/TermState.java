@@ -34,9 +34,9 @@ final class TermState {
     private Role role = Role.FOLLOWER;
 
     /**
-     * @param isDurable whether a candidate tags its term with its identity, like a ballot of Paxos. A disk that was
-     *     damaged or copied can forget a term. If that was used again, different entries would have the same position
-     *     and term, and logs that differ would seem to match
+     * @param isDurable true if a candidate tags its term with its identity, like a Paxos ballot. A damaged or copied
+     *     disk can lose the record of a term. If that term were used again, different entries would have the same
+     *     position and term, and logs that differ would appear to match
      */
     TermState(boolean isDurable) {
         tagBits = isDurable ? TAG_BITS : 0;
@@ -72,7 +72,10 @@ final class TermState {
         return leader != null;
     }
 
-    /** Starts the first term, in which the votes of all members are for the same one: it leads without an election. */
+    /**
+     * Starts the first term as if all members had voted for {@code first}, which becomes the leader without an
+     * election.
+     */
     void open(MemberId first, boolean self) {
         number = 1;
         vote = first;
@@ -80,7 +83,7 @@ final class TermState {
         role = self ? Role.LEADER : Role.FOLLOWER;
     }
 
-    /** The member for which this one has voted in this term. */
+    /** Returns the candidate for which this member has voted in the current term, if any. */
     Optional<MemberId> vote() {
         return Optional.ofNullable(vote);
     }
@@ -91,7 +94,10 @@ final class TermState {
         vote = voted.orElse(null);
     }
 
-    /** Another member is in this term. If it is a later one, becomes a follower in it and returns true. */
+    /**
+     * Handles the term of another member. If that term is later than the current term, adopts it, becomes a follower,
+     * and returns true.
+     */
     boolean advanceTo(long other) {
         if (other <= number) {
             return false;
@@ -103,7 +109,10 @@ final class TermState {
         return true;
     }
 
-    /** Gives this member's only vote of the term. Returns false if another candidate has it. */
+    /**
+     * Casts this member's single vote of the current term. Returns false if this member has already voted for another
+     * candidate.
+     */
     boolean voteFor(MemberId candidate) {
         if (vote != null && !vote.equals(candidate)) {
             return false;
@@ -112,7 +121,10 @@ final class TermState {
         return true;
     }
 
-    /** A pre-vote goes on until it is {@linkplain #endPreVote ended}: the leader may be one that hears nobody. */
+    /**
+     * Records the leader of the current term. A running pre-vote continues until it is explicitly
+     * {@linkplain #endPreVote ended}, because the leader may be able to send frames but not to receive any.
+     */
     void follow(MemberId other) {
         role = role == Role.PRE_CANDIDATE ? role : Role.FOLLOWER;
         leader = other;
@@ -147,8 +159,9 @@ final class TermState {
     }
 
     /**
-     * The leader of this term lacks an entry that is committed here, so a disk has lost data. So does every log that
-     * has an entry of this term.
+     * Marks the current term as diverged, and stops following its leader. The leader lacks an entry that is committed
+     * here, which means that a disk has lost data. Every log that has an entry of this term lacks the committed entry
+     * too.
      */
     void leaderHasDiverged() {
         diverged.add(number);

@@ -1,8 +1,8 @@
 package org.consort.quorum;
 
-/** Selects the voters that agree. */
+/** Selects a set of voters by their seats, for example the voters that have granted a vote or acknowledged an entry. */
 interface VotePredicate {
 
-    /** True if the voter with this seat agrees. */
+    /** Returns true if the voter with this seat is in the set. */
     boolean has(int seat);
 }

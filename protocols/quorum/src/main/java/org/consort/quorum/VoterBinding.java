@@ -12,12 +12,12 @@ import org.consort.View;
 import org.consort.VoterId;
 
 /**
- * Finds out who casts the votes of a durable group, whose configurations name disks. The binding is local, and never
- * changes a quorum: whichever process answers for a disk, it counts once. See
- * {@code docs/internals/adr/0058-fixed-voters.md}.
+ * Maps the voters of a durable group, which the configurations identify by disk, to the processes that currently run on
+ * those disks. The mapping is local, and never changes a quorum, because each disk counts once, whichever process
+ * responds for it. See {@code docs/internals/adr/0058-fixed-voters.md}.
  *
- * <p>That process is the replica that the host reports on the disk. Otherwise it is the member on that disk, from the
- * view that adds it until the view without it is committed.
+ * <p>A disk is mapped to the replica that the host has reported for it. If there is no such replica, the disk is mapped
+ * to the member that runs on it, from the view that adds that member until the view that removes it is committed.
  */
 final class VoterBinding {
     private final boolean isDurable;
@@ -26,7 +26,10 @@ final class VoterBinding {
     private final Map<MemberId, Member> members = new HashMap<>();
     private final Map<MemberId, Member> replicas = new LinkedHashMap<>();
 
-    /** @param first its voters get the first seats, so that the nodes agree on who is older */
+    /**
+     * @param first the initial configuration. Its voters get the first seats, so that all nodes agree on the seniority
+     *     of the voters
+     */
     VoterBinding(boolean isDurable, Member self, VoterConfiguration first) {
         this.isDurable = isDurable;
         this.self = self;
@@ -34,7 +37,10 @@ final class VoterBinding {
         replicas(List.of());
     }
 
-    /** Takes the views of the log in order. A committed one replaces all that came before. */
+    /**
+     * Records the members of a view. Views must be passed in log order. A committed view replaces the members of all
+     * earlier views.
+     */
     void enter(View view, boolean isCommitted) {
         if (isCommitted) {
             members.clear();
@@ -51,8 +57,8 @@ final class VoterBinding {
     }
 
     /**
-     * This process, and those that the host has {@linkplain org.consort.spi.protocol.DurableProtocol#replicas
-     * reported}.
+     * Returns this process and the processes that the host has
+     * {@linkplain org.consort.spi.protocol.DurableProtocol#replicas reported}.
      */
     Collection<Member> replicas() {
         return replicas.values();
@@ -62,12 +68,12 @@ final class VoterBinding {
         return isDurable && replicas().stream().anyMatch(replica -> replica.id().equals(process));
     }
 
-    /** Whether another process runs on this member's disk now. */
+    /** Returns true if a different process now runs on this member's disk. */
     boolean isReplaced(Member member) {
         return isDurable && !replicas.getOrDefault(diskOf(member), member).id().equals(member.id());
     }
 
-    /** The seat of a process, whether or not it has a vote. */
+    /** Returns the seat and identity of a process, whether or not the process is in the voter configuration. */
     Voter of(Member process) {
         return new Voter(isDurable ? seat(diskOf(process)) : process.ordinal(), process.id());
     }

@@ -12,17 +12,18 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.protocol.VoterSet.Stage;
 
 /**
- * The voters of the group. A joint configuration (§4.3) needs a quorum of the voters and one of the former voters.
+ * A Raft configuration, which lists the voters of the group. A joint configuration (§4.3) requires both a quorum of the
+ * new voters and a quorum of the former voters.
  *
- * @param voters those whose votes count
- * @param former empty, unless it is joint
+ * @param voters the voters; in a joint configuration, the new voters
+ * @param former the former voters in a joint configuration; otherwise empty
  * @param stage see {@link VoterSet#stage}
  */
 record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
 
     static final int VOTER_LIMIT = 255;
 
-    /** The configuration of a joiner that does not know one yet. */
+    /** The empty configuration of a joiner that has not received a configuration yet. */
     static final VoterConfiguration NONE = new VoterConfiguration(List.of(), List.of());
 
     VoterConfiguration {
@@ -34,7 +35,10 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         this(voters, former, Stage.FIXED);
     }
 
-    /** A configuration of fixed voters, as the log has it. */
+    /**
+     * Returns a configuration of fixed voters in the form in which the log stores it, with disks in place of
+     * incarnations.
+     */
     static VoterConfiguration ofDisks(List<VoterId> voters, List<VoterId> former, Stage stage) {
         return new VoterConfiguration(numbered(voters), numbered(former), stage);
     }
@@ -47,7 +51,10 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return voters;
     }
 
-    /** The reverse of {@link #ofDisks}. The former voters stay until the transition is complete. */
+    /**
+     * Returns the voters as disks, which is the inverse of {@link #ofDisks}. For a joint configuration, returns the
+     * former voters, because the transition is not complete yet.
+     */
     VoterSet disks() {
         List<VoterId> ids = new ArrayList<>();
         for (Voter voter : isJoint() ? former : voters) {
@@ -56,7 +63,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return new VoterSet(ids, stage);
     }
 
-    /** All members of a view vote. */
+    /** Returns the configuration in which all members of the view are voters. */
     static VoterConfiguration of(View view) {
         List<Voter> voters = new ArrayList<>();
         for (Member member : view.members()) {
@@ -69,12 +76,12 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return !former.isEmpty();
     }
 
-    /** The joint configuration for the transition from these voters to others. */
+    /** Returns the joint configuration for the transition from the current voters to {@code next}. */
     VoterConfiguration joinedBy(List<Voter> next) {
         return new VoterConfiguration(next, voters);
     }
 
-    /** These voters, and the members that are new in a view. */
+    /** Returns this configuration with the members added that are in {@code view} but were not in {@code before}. */
     VoterConfiguration withJoinersOf(View view, View before) {
         List<Voter> more = new ArrayList<>(voters);
         for (Member member : view.members()) {
@@ -85,7 +92,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return new VoterConfiguration(more, former);
     }
 
-    /** These voters, and all members of a view that have no vote yet. */
+    /** Returns this configuration with all members of the view added that are not voters yet. */
     VoterConfiguration withAllOf(View view) {
         List<Voter> more = new ArrayList<>(voters);
         for (Member member : view.members()) {
@@ -96,7 +103,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return new VoterConfiguration(more, former);
     }
 
-    /** The configuration after the transition. */
+    /** Returns the configuration that follows this joint configuration, which has only the new voters. */
     VoterConfiguration settled() {
         return new VoterConfiguration(voters, List.of());
     }
@@ -114,7 +121,10 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return false;
     }
 
-    /** All voters that are not absent, each once. */
+    /**
+     * Returns the current and former voters without duplicates, except for absent voters, on whose disks no known
+     * process runs.
+     */
     List<Voter> all() {
         if (!isJoint() && !has(voters, Voter.ABSENT)) {
             return voters;
@@ -128,7 +138,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return all;
     }
 
-    /** All voters, each once. */
+    /** Returns the current and former voters without duplicates, including the absent voters. */
     List<Voter> withAbsent() {
         List<Voter> all = new ArrayList<>(voters);
         for (Voter voter : former) {
@@ -178,7 +188,9 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return withAbsent().stream().map(voter -> voter.id().name()).distinct().collect(Collectors.joining(", "));
     }
 
-    /** The identities, and the former ones after a bar. */
+    /**
+     * Returns the identities of the voters. For a joint configuration, the former voters follow after a vertical bar.
+     */
     @Override
     public String toString() {
         return String.join(",", names(voters)) + (isJoint() ? "|" + String.join(",", names(former)) : "");

@@ -27,12 +27,12 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel.Offer;
 
 /**
- * A few state machines whose network and clock the test controls: it decides which members hear each other, and for
- * which of them time passes.
+ * A few instances of the quorum protocol, with a network and a clock that the test controls. The test decides which
+ * members can reach each other, and whose timers fire.
  */
 final class Cluster {
 
-    /** Length of the host's header, with which the frame of a machine begins. */
+    /** The length of the host's header, which precedes the protocol's own bytes in each frame. */
     private static final int HEADER = 5;
 
     private static final long MILLI = 1_000_000;
@@ -81,7 +81,7 @@ final class Cluster {
         return node;
     }
 
-    /** Starts a new member with a view that another one has installed. */
+    /** Starts a new member from a view that another member has installed. */
     Node join(String name, View view) {
         Node node = new Node(view.member(name).orElseThrow());
         nodes.put(name, node);
@@ -104,7 +104,7 @@ final class Cluster {
         nodes.keySet().stream().filter(other -> !other.equals(name)).forEach(other -> cut(name, other));
     }
 
-    /** Restores the link, and tells both ends that it is new. */
+    /** Restores the link in both directions, and sends a link-up event to both ends. */
     void heal(String one, String two) {
         cut.remove(one + two);
         cut.remove(two + one);
@@ -118,7 +118,7 @@ final class Cluster {
         }
     }
 
-    /** These frames are lost from now on. */
+    /** Drops all frames that match the predicate from now on. */
     void lose(Predicate<Sent> which) {
         lost = which;
     }
@@ -136,7 +136,7 @@ final class Cluster {
         nodes.values().forEach(node -> node.call(machine -> machine.crashed(dead.id, now)));
     }
 
-    /** Delivers all frames in flight, and those that follow from them. No time passes. */
+    /** Delivers all frames in flight, and all frames that are sent in response, without advancing the clock. */
     void settle() {
         for (int frames = 0; !inFlight.isEmpty(); frames++) {
             if (frames > FRAMES_LIMIT) {
@@ -146,12 +146,12 @@ final class Cluster {
         }
     }
 
-    /** Time passes for all members. */
+    /** Advances the clock and fires the timers of all members. */
     void run(long millis) {
         run(millis, List.copyOf(nodes.keySet()));
     }
 
-    /** Time passes for some members: the timers of the others do not fire. */
+    /** Advances the clock, but fires only the timers of the given members. */
     void run(long millis, List<String> who) {
         for (long end = now + millis * MILLI; now < end; now += MILLI) {
             for (String name : who) {
@@ -182,7 +182,7 @@ final class Cluster {
         slab.release();
     }
 
-    /** One member. */
+    /** One member: a protocol instance, and a context that records its output. */
     final class Node implements ProtocolContext {
         final MemberId id;
         final List<Long> delivered = new ArrayList<>();
@@ -206,13 +206,13 @@ final class Cluster {
             call(m -> m.start(new EpochStart(1, view, view.index() + 1, List.of()), now));
         }
 
-        /** Calls the machine, and ends the burst. */
+        /** Calls the protocol and then flushes it, as the host does at the end of a batch of events. */
         void call(java.util.function.Consumer<Protocol> what) {
             what.accept(machine);
             machine.flush(now);
         }
 
-        /** Submits an atomic block of this number. */
+        /** Submits an atomic block of the given size whose payload starts with the given number. */
         void submit(long number, int bytes) {
             Slab slab = Slab.of(ByteBuffer.allocate(bytes));
             slab.bytes().putLong(0, number);
@@ -220,7 +220,7 @@ final class Cluster {
             slab.release();
         }
 
-        /** Submits many blocks in one burst. */
+        /** Submits many blocks without a flush between them. */
         void burst(int count, int bytes) {
             call(m -> {
                 for (int i = 0; i < count; i++) {
@@ -249,12 +249,14 @@ final class Cluster {
             return machine.statistics().text("quorum." + name, "");
         }
 
-        /** The end of the log, as term and position. */
+        /** Returns the term and the position of the last log entry, as "term.position". */
         String lastEntry() {
             return says("last.term") + "." + says("last.position");
         }
 
-        /** The voters. In a joint configuration, a bar and the former voters follow. */
+        /**
+         * Returns the list of voters. In a joint configuration, it is followed by "|" and the list of former voters.
+         */
         String voters() {
             String former = says("voters.former");
             return says("voters") + (former.isEmpty() ? "" : "|" + former);

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** Leaders that die, and blocks that must be delivered exactly once. */
+/** Tests crashes of leaders and other members, and that each block is still delivered exactly once. */
 class DeathsTest {
 
     @Test
@@ -74,7 +74,10 @@ class DeathsTest {
         }
     }
 
-    /** So b can't know whether c has voted with a on what followed. */
+    /**
+     * Member b never learns that the view with c was committed, so b cannot know whether a and c have committed later
+     * entries without it.
+     */
     @Test
     void half_of_the_voters_cannot_continue_if_it_is_unknown_whether_a_joiner_was_admitted() {
         for (boolean isJoinerAlive : new boolean[] {true, false}) {
@@ -102,7 +105,7 @@ class DeathsTest {
         }
     }
 
-    /** It was admitted, but has not heard from the leader since. */
+    /** The joiner has been admitted, but has not received anything from the leader since. */
     @Test
     void joiner_votes_for_the_next_leader_before_it_has_received_any_log_entry() {
         Cluster cluster = new Cluster(2, Map.of());
@@ -121,7 +124,10 @@ class DeathsTest {
         assertEquals(List.of(1L), cluster.at("c").delivered);
     }
 
-    /** The joiner leads, but never had what c lacks. It needs c's vote to commit anything, even c's removal. */
+    /**
+     * The joiner d becomes the leader, but never had the entries that c is missing. Yet d needs c's vote to commit
+     * anything, even the removal of c.
+     */
     @Test
     void a_voter_with_a_gap_in_its_log_votes_until_it_is_removed_and_delivers_nothing() {
         Cluster cluster = joinerAndVoterWithGap(frame -> false);
@@ -139,7 +145,7 @@ class DeathsTest {
         assertEquals(1, cluster.at("c").views.size());
     }
 
-    /** The leader's base is all that it knows to be committed, so c looks as if it were up to date. */
+    /** The leader knows of no committed entry beyond the base of its log, so c wrongly appears to be up to date. */
     @Test
     void leadership_is_not_transferred_to_a_voter_with_a_gap_in_its_log() {
         AtomicBoolean hasBase = new AtomicBoolean();
@@ -152,7 +158,10 @@ class DeathsTest {
         assertEquals(CommitDelivery.LEFT_OUT, cluster.at("c").excluded);
     }
 
-    /** Otherwise a leader that wants to leave could choose the witness as its successor. */
+    /**
+     * A witness is a voter that has a gap in its log. If it stayed, a leader that wants to leave could choose the
+     * witness as its successor.
+     */
     @Test
     void voter_with_a_gap_in_its_log_is_removed_even_if_its_leave_request_is_lost() {
         Cluster cluster = joinerAndVoterWithGap(frame -> false);
@@ -170,7 +179,8 @@ class DeathsTest {
         cluster.at("a").submit(1, 100);
         cluster.at("a").admit("d");
         cluster.settle();
-        // The suspicion lets a commit the view. It is withdrawn before c loses its vote.
+        // Suspecting c allows member a to commit the view. The suspicion is withdrawn before c is removed from the
+        // voters.
         cluster.suspect("a", "c");
         cluster.lose(isLostDuringJoin);
         cluster.join("d", cluster.at("a").view());
@@ -183,11 +193,14 @@ class DeathsTest {
         return cluster;
     }
 
-    /** The joiner may be in the half that is left. */
+    /**
+     * Otherwise an entry could be lost, because the half of the new view that survives a crash may include the joiner
+     * and no member that has the entry.
+     */
     @Test
     void entries_after_a_view_are_committed_only_by_a_quorum_of_that_view() {
         Cluster cluster = new Cluster(3, Map.of());
-        // Only b gets the block, and a hears of it before it knows that c has the view.
+        // Only b receives the block, and member a gets b's acknowledgement before it learns that c has the view.
         cluster.lose(sent -> !sent.to().equals("b") && sent.bytes().length > 1_000);
         cluster.cutOneWay("c", "a");
         cluster.cutOneWay("b", "a");

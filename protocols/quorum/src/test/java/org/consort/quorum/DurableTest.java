@@ -30,8 +30,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What a member with durable storage may send, and when: "persistent state, updated on stable storage before
- * responding" (§3.8, figure 3.1).
+ * Tests that a member with durable storage sends a message only after the state that it depends on is on disk:
+ * "persistent state, updated on stable storage before responding" (Ongaro 2014, §3.8, figure 3.1).
  */
 class DurableTest {
 
@@ -42,7 +42,7 @@ class DurableTest {
     private static final View VIEW =
             new View(LINE, 1, 1, View.Policy.MAJORITY, List.of(), 3, List.of(member(0, A), member(1, B), member(2, C)));
 
-    /** A host whose disk completes a sync when the test says so. */
+    /** A fake host in which the test decides when a disk sync completes. */
     private static final class Host implements DurableContext {
         final List<ByteBuffer> stored = new ArrayList<>();
         final List<String> sent = new ArrayList<>();
@@ -358,7 +358,10 @@ class DurableTest {
         assertEquals(A + "," + B + "," + C, machine.statistics().text("quorum.voters"));
     }
 
-    /** C votes in the next epoch. If it has not begun that on disk, it needs the end of this log when it returns. */
+    /**
+     * Member c is a voter in the next epoch. If c has not yet stored the start of that epoch, it needs the end of this
+     * epoch's log when it restarts.
+     */
     @Test
     void leader_whose_epoch_has_ended_does_not_remove_a_crashed_member() {
         lead();
@@ -392,7 +395,7 @@ class DurableTest {
         return lastEntry();
     }
 
-    /** The end of the log, as term and position. */
+    /** Returns the term and the position of the last log entry, as "term.position". */
     private String lastEntry() {
         Statistics statistics = machine.statistics();
         return statistics.number("quorum.last.term") + "." + statistics.number("quorum.last.position");

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Limits are kept, and everything is sent only once. */
+/** Tests flow control: the window and log limits are respected, and no data is sent twice. */
 class FlowTest {
 
-    /** Bytes of an APPEND frame before its first entry. */
+    /** The size of an APPEND frame's header, which precedes the first entry. */
     private static final int HEADER_BYTES = 83;
 
     private long bytes;
@@ -50,7 +50,7 @@ class FlowTest {
         assertEquals(List.of(), cluster.at("a").complaints);
     }
 
-    /** Submits blocks of 2 KiB until no more are accepted. Returns how many were. */
+    /** Submits blocks of 2 KiB until the leader accepts no more. Returns the number of accepted blocks. */
     private static int submitAll(Cluster cluster) {
         int taken = 0;
         while (cluster.at("a").machine.canSubmit()) {

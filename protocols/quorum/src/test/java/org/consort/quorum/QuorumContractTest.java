@@ -18,7 +18,10 @@ class QuorumContractTest extends ProtocolContract {
         return new QuorumFactory();
     }
 
-    /** Windows and timeouts of all sizes, and log limits so small that slow members are excluded. */
+    /**
+     * Returns random window sizes and election timeouts, and sometimes a log limit so small that slow members are
+     * excluded.
+     */
     @Override
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         String window = String.valueOf(random.between(4_096, 1 << 20));
@@ -39,8 +42,8 @@ class QuorumContractTest extends ProtocolContract {
     }
 
     /**
-     * In a group of three, a member that falsely takes two others for dead is not half of the voters. In a group of
-     * two, each member is.
+     * False crash reports can split this protocol, but only in a group of two, where each member is half of the voters.
+     * In a group of three, a member that wrongly believes that both others are dead is less than half of the voters.
      */
     @Override
     protected boolean isSplitByFalseEvidence() {

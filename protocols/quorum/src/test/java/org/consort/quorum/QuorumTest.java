@@ -16,8 +16,8 @@ class QuorumTest {
     private static final int MOST = 5;
 
     /**
-     * What may happen to one voter: whether it agrees, and what the others know of its death, first at an early
-     * decision, then at a later one.
+     * A scenario for one voter, at an earlier and at a later decision. For each decision, it states whether the voter
+     * agrees, or what the other voters know about its death.
      */
     private enum Fate {
         SILENT("", ""),
@@ -39,8 +39,8 @@ class QuorumTest {
     }
 
     /**
-     * A quorum that elects must share a voter with every quorum that has committed, and with every other one that
-     * elects, even if the earlier quorum was formed when less was known of the dead.
+     * An election quorum must share a voter with every quorum that has committed an entry, and with every other
+     * election quorum. This must hold even if fewer deaths were known when the earlier quorum was formed.
      */
     @Test
     void any_two_quorums_of_one_configuration_share_a_voter_if_all_crash_reports_are_true() {
@@ -62,8 +62,9 @@ class QuorumTest {
     }
 
     /**
-     * A view admits the last voter. Members that do not know whether it is committed elect with a majority of the
-     * others. It must meet every quorum that has committed something with the new voter.
+     * A view admits the newest voter. Members that do not know whether that view is committed hold an election with a
+     * majority of the other voters. That majority must intersect every quorum that has committed an entry in the
+     * configuration with the new voter.
      */
     @Test
     void majority_of_the_old_voters_intersects_every_quorum_of_the_configuration_with_a_new_voter() {
@@ -108,8 +109,8 @@ class QuorumTest {
     }
 
     /**
-     * §4.3: neither a majority of the old voters alone nor one of the new voters alone can decide beside a joint
-     * quorum.
+     * Ongaro 2014, §4.3: in a joint configuration, neither a majority of only the old voters nor a majority of only the
+     * new voters is a quorum.
      */
     @Test
     void joint_quorum_requires_a_quorum_of_both_the_old_and_the_new_voters() {

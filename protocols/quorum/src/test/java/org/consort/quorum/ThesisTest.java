@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** The hard cases of Ongaro 2014, by section. */
+/**
+ * Tests the difficult cases of Raft from Ongaro's dissertation (2014). Most test names start with the number of the
+ * section.
+ */
 class ThesisTest {
 
     private static final Map<String, String> SMALL = Map.of("window.bytes", "4096", "election.timeout.ms", "200");
@@ -38,9 +41,9 @@ class ThesisTest {
     }
 
     /**
-     * §3.6.2, figure 3.7: in its second term, a has replicated a block of its first term to a majority, and c can still
-     * be elected and overwrite it. So the block is not committed, and no member may deliver it, before an entry of that
-     * second term is.
+     * §3.6.2, figure 3.7: in its second term as leader, member a has replicated a block from its first term to a
+     * majority, but c can still be elected and overwrite that block. The block is therefore not committed, and no
+     * member may deliver it, until an entry of the second term is committed.
      */
     @Test
     void s3_6_2_entry_of_an_earlier_term_is_not_committed_by_counting_its_replicas() {
@@ -74,7 +77,10 @@ class ThesisTest {
         }
     }
 
-    /** The same with three members, of which each knows by itself that a quorum holds what it and the leader hold. */
+    /**
+     * The scenario of §3.6.2 with three members. Here a follower and the leader together are a quorum, so the follower
+     * can conclude on its own that an entry is on a quorum.
+     */
     @Test
     void s3_6_2_follower_does_not_commit_an_entry_of_an_earlier_term_by_counting_either() {
         Cluster cluster = new Cluster(3, SMALL);
@@ -99,7 +105,10 @@ class ThesisTest {
         }
     }
 
-    /** The first of the remaining members is elected by the others; no member receives what it appends. */
+    /**
+     * Isolates the members in {@code out} and elects the first member of {@code left}. No other member receives the
+     * entries that the new leader appends.
+     */
     private static void electUnheard(Cluster cluster, List<String> out, List<String> left) {
         String next = left.get(0);
         out.forEach(cluster::isolate);
@@ -114,8 +123,8 @@ class ThesisTest {
     }
 
     /**
-     * Elects a again, with the vote of another member among others. That member receives nothing from a but the old
-     * block.
+     * Elects member a again, with the votes of {@code to} and of other members. From member a, {@code to} receives the
+     * block of the old term but no later entry.
      */
     private void copyOldBlock(Cluster cluster, String to) {
         cluster.lose(sent -> {
@@ -130,8 +139,8 @@ class ThesisTest {
     }
 
     /**
-     * §3.10: a leader that leaves brings the next one up to date and tells it to start an election, so nobody waits for
-     * a timeout.
+     * §3.10: a leader that leaves brings its successor up to date and asks the successor to start an election, so no
+     * member has to wait for an election timeout.
      */
     @Test
     void s3_10_leadership_is_handed_over_without_a_timeout() {
@@ -149,9 +158,9 @@ class ThesisTest {
     }
 
     /**
-     * §4.1: members join one at a time, so that a majority before and one after have a member in common. Each has a
-     * vote as soon as its view is committed: then nothing is acknowledged that depends on fewer members than the view
-     * has.
+     * §4.1: members join one at a time, so that a majority before the change and a majority after it always have a
+     * member in common. A joiner becomes a voter as soon as its view is committed, so that from then on every
+     * acknowledgement is backed by a quorum of the whole view.
      */
     @Test
     void s4_1_members_join_one_at_a_time_and_vote_at_once() {
@@ -171,7 +180,7 @@ class ThesisTest {
         assertEquals(List.of(1L), cluster.at("b").delivered);
     }
 
-    /** The others continue although the joiner has nothing yet but its view. */
+    /** The remaining members continue even though the joiner has received only its view and no log entries. */
     @Test
     void group_continues_if_the_leader_crashes_before_a_joiner_has_received_the_log() {
         Cluster cluster = new Cluster(2, Map.of());
@@ -211,7 +220,10 @@ class ThesisTest {
         assertEquals(List.of(7L), cluster.at("c").delivered);
     }
 
-    /** Found by the simulator: they stayed without votes, so the group could not do without two of the other three. */
+    /**
+     * A regression test for a bug that the simulator found: such members stayed in the view without being voters, so
+     * the group could not survive the loss of two of the other three members.
+     */
     @Test
     void members_whose_suspicion_is_withdrawn_during_their_removal_remain_voters() {
         Cluster cluster = new Cluster(5, Map.of());
@@ -226,7 +238,10 @@ class ThesisTest {
         assertEquals(5, cluster.at("a").view().size());
     }
 
-    /** §6.2: a leader that hears no other member steps down, though the others hear it. */
+    /**
+     * §6.2: a leader that receives nothing from any other member steps down, even though the other members still
+     * receive its frames.
+     */
     @Test
     void s6_2_leader_steps_down_if_no_quorum_responds() {
         Cluster cluster = new Cluster(3, Map.of("election.timeout.ms", "200"));
@@ -240,7 +255,7 @@ class ThesisTest {
         assertEquals(List.of(1L), cluster.at("c").delivered);
     }
 
-    /** §6.4: a deposed leader that does not know it yet answers no read. */
+    /** §6.4: a leader that has been deposed, but has not noticed it yet, answers no read. */
     @Test
     void s6_4_a_deposed_leader_answers_no_read() {
         Cluster cluster = new Cluster(3, Map.of());
@@ -279,8 +294,8 @@ class ThesisTest {
     }
 
     /**
-     * §9.6: a member that is cut off gets no pre-votes, its term stays the same, and it deposes nobody when it is
-     * connected again.
+     * §9.6: a partitioned member gets no pre-votes, so its term does not increase, and it does not depose the leader
+     * when it is reconnected.
      */
     @Test
     void s9_6_reconnected_member_does_not_depose_the_leader() {

@@ -8,32 +8,32 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 
 /**
- * The blocks that this member has delivered in one ring, and that a bypassed member has not confirmed yet. They are
- * copies on the heap: the originals are in pooled buffers of the host and the transport, which must not be held for
- * long.
+ * Retains the blocks that this member has delivered in one ring and that a bypassed member has not confirmed yet, so
+ * that the bypassed member can catch up later. The blocks are copied to the heap, because the originals are in pooled
+ * buffers of the host and the transport, which must not be held for long.
  */
 final class Backlog {
 
     /** The approximate heap overhead of one entry. */
     static final int ENTRY_BYTES = 200;
 
-    /** For a member that needs nothing from this backlog. */
+    /** The confirmed block number of a member that needs nothing from this backlog. */
     private static final long EVERYTHING = Long.MAX_VALUE;
 
-    /** No more blocks are added to a frame of this size. */
+    /** The frame size at which no more blocks are added to a frame. */
     private static final int FRAME_BYTES = 1 << 17;
 
-    /** @param end the size of all entries of this ring up to and including this one */
+    /** @param end the cumulative size of all backlog entries of this ring, up to and including this entry */
     private record Entry(int origin, long seq, Block block, long end) {}
 
     private final BacklogLimit limit;
 
-    /** By rank: the last number that the member has delivered. */
+    /** For each rank, the last block number that the member has confirmed as delivered. */
     private final long[] confirmed;
 
     private final List<Entry> entries = new ArrayList<>();
 
-    /** The number before the first entry. */
+    /** The block number that precedes the first retained entry. */
     private long base;
 
     private long baseBytes;
@@ -41,7 +41,7 @@ final class Backlog {
     private long lastBytes;
     private long countedBytes;
 
-    /** The smallest confirmed number. */
+    /** The smallest block number that all members have confirmed. Only later blocks have to be retained. */
     private long needed = EVERYTHING;
 
     Backlog(RingTopology ring, BacklogLimit limit) {
@@ -53,7 +53,7 @@ final class Backlog {
         }
     }
 
-    /** A block with the same content in a slab of its own. */
+    /** Returns a copy of the block in a new heap slab. */
     static Block copyOf(Block block) {
         return new Block(block.origin(), block.level(), block.entries(), Slab.copyOf(block.bytes()), 0, block.length());
     }
@@ -69,7 +69,10 @@ final class Backlog {
         count();
     }
 
-    /** A member has delivered the numbers up to this one. */
+    /**
+     * Records that a member has delivered all blocks up to this number, and discards the blocks that no member needs
+     * any more.
+     */
     void confirm(int rank, long number) {
         confirmed[rank] = Math.max(confirmed[rank], number);
         needed = EVERYTHING;
@@ -85,7 +88,10 @@ final class Backlog {
         }
     }
 
-    /** A member needs nothing more: it is in a later ring, or no longer in the view. */
+    /**
+     * Records that a member needs no more blocks from this backlog, because it is in a later ring or is no longer in
+     * the view.
+     */
     void forget(int rank) {
         confirm(rank, EVERYTHING);
     }
@@ -102,15 +108,19 @@ final class Backlog {
         return lastBytes - (number <= base ? baseBytes : entry(number).end());
     }
 
-    /** True if the blocks from this number on are here, as far as this member has delivered them. */
+    /**
+     * Returns true if the backlog still contains all blocks that this member has delivered from the number
+     * {@code first} on.
+     */
     boolean has(long first) {
         return first > base;
     }
 
     /**
-     * Appends the body of a {@link DataFrame} with the blocks from this number on, or with none if there are none yet.
+     * Appends the body of a {@link DataFrame} with the blocks from the number {@code first} on. The body has no blocks
+     * if none have been delivered yet.
      *
-     * @param receiver rank of the member that asked. It has its own blocks
+     * @param receiver the rank of the requesting member. Its own blocks are omitted, because it already has them
      */
     void write(Frame frame, long first, int receiver, long everywhere) {
         long end = first - 1;

@@ -3,15 +3,16 @@ package org.consort.ring;
 import java.util.function.LongSupplier;
 
 /**
- * Bounds what a member keeps for bypassed members. While they are silent, the ring runs at full speed until the limit
- * is reached. While one of them catches up, the ring may add one byte for every two that it confirms, so it does catch
- * up.
+ * Limits the size of the backlog that a member retains for bypassed members, by applying back pressure to the ring.
+ * While the bypassed members are silent, the ring runs at full speed until the limit is reached. While a bypassed
+ * member is catching up, the ring may add only one byte for every two bytes that the member confirms, which ensures
+ * that the member does catch up.
  */
 final class BacklogLimit {
 
     /**
-     * A member that has confirmed nothing for this long is not catching up. A full backlog also stops the ring for this
-     * long.
+     * A member that has confirmed nothing for this long no longer counts as catching up. This is also how long the ring
+     * waits with a full backlog before the limit counts as exhausted.
      */
     private static final long PROGRESS_TIMEOUT_NANOS = 160_000_000L;
 
@@ -19,14 +20,16 @@ final class BacklogLimit {
     private final int windowBytes;
     private long bytes;
 
-    /** How much the ring may add while a member catches up. */
+    /** The number of bytes that the ring may still add while a member is catching up. */
     private long creditBytes;
 
     private boolean hasShrunk;
     private boolean isCatchingUp;
     private boolean isExhausted;
 
-    /** When the backlog last shrank, or last had room while no member was catching up. */
+    /**
+     * The last time at which the backlog shrank, or at which it was below the limit while no member was catching up.
+     */
     private long progressNanos;
 
     BacklogLimit(RingSettings settings, LongSupplier budgetBytes) {
@@ -34,7 +37,7 @@ final class BacklogLimit {
         this.windowBytes = settings.windowBytes();
     }
 
-    /** The backlog has grown by this many bytes, or has shrunk if the number is negative. */
+    /** Records that the backlog has grown by this many bytes, or has shrunk if the number is negative. */
     void changed(long byBytes) {
         bytes += byBytes;
         if (byBytes >= 0) {

@@ -3,15 +3,15 @@ package org.consort.ring;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Paxos ballot number: an attempt to agree on the next view (Lamport 1998). A member that promised one ballot takes
- * part in no smaller one.
+ * A Paxos ballot number, which identifies one attempt to agree on the next view (Lamport 1998). A member that has
+ * promised a ballot refuses all lower ballots.
  *
- * @param attempt 0 only in {@link #NONE}
+ * @param attempt the number of the attempt; 0 only in {@link #NONE}
  * @param coordinator ordinal of the member that coordinates it
  */
 record Ballot(int attempt, int coordinator) implements Comparable<Ballot> {
 
-    /** Smaller than every real ballot. */
+    /** The placeholder for no ballot, which is lower than every real ballot. */
     static final Ballot NONE = new Ballot(0, 0);
 
     @Override
@@ -20,8 +20,8 @@ record Ballot(int attempt, int coordinator) implements Comparable<Ballot> {
         return byAttempt != 0 ? byAttempt : Integer.compare(coordinator, other.coordinator);
     }
 
-    // The generated methods of a record are linked on first use, which takes milliseconds. Here, that would be right
-    // after a crash.
+    // equals and hashCode are written by hand. A record's generated methods are linked on first use, which takes
+    // milliseconds, and here the first use would be during the failover after a crash.
 
     @Override
     public boolean equals(@Nullable Object other) {

@@ -1,8 +1,9 @@
 package org.consort.ring;
 
 /**
- * The order of blocks in one view: for each number, the origin whose next block has it. Numbers begin with 1 in each
- * view. They are forgotten when all members hold the block and this one has delivered it.
+ * The total order of the blocks in one view. It maps each block number to an origin, which means that the origin's next
+ * block has that number. Block numbers begin with 1 in each view. A number is discarded once all members hold its block
+ * and this member has delivered it.
  */
 final class BlockOrder {
 
@@ -10,12 +11,12 @@ final class BlockOrder {
     private long forgotten;
     private long known;
 
-    /** The last number that was forgotten. */
+    /** Returns the last block number that was discarded. */
     long forgotten() {
         return forgotten;
     }
 
-    /** The last number known. */
+    /** Returns the last block number whose origin is known. */
     long known() {
         return known;
     }
@@ -37,13 +38,13 @@ final class BlockOrder {
         return origins[slot(number)] & 0xff;
     }
 
-    /** Forgets the oldest number. */
+    /** Discards the oldest block number. */
     void forgetNext() {
         originOf(forgotten + 1);
         forgotten++;
     }
 
-    /** Forgets all numbers after this one. */
+    /** Discards all block numbers after the given number. */
     void truncateTo(long number) {
         known = Math.min(known, number);
     }

@@ -5,16 +5,19 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Pairs of members that can't hear each other. A ring can't run with both members of a pair. So the smallest set of
- * members that touches every pair must be excluded (a minimum vertex cover), and of several such sets the one with the
- * youngest members.
+ * Chooses the members to exclude when some pairs of members can't communicate with each other. A ring can't contain
+ * both members of such a pair. So this class finds the smallest set of members that contains one member of every pair
+ * (a minimum vertex cover). Among sets of the same size, it prefers the youngest members.
  */
 final class BrokenLinks {
 
-    /** Larger sets are not searched for exactly, since this takes exponential time. */
+    /**
+     * The maximum size of a set for which an exact search is made. The search takes exponential time, so larger sets
+     * are chosen greedily.
+     */
     private static final int EXACT_LIMIT = 8;
 
-    /** Two ranks. */
+    /** The ranks of two members that can't communicate with each other. */
     record Pair(int one, int other) {
 
         private boolean isCovered(BitSet ranks) {
@@ -24,7 +27,7 @@ final class BrokenLinks {
 
     private BrokenLinks() {}
 
-    /** The ranks without which the remaining members can all hear each other. */
+    /** Returns the ranks to exclude, so that all remaining members can communicate with each other. */
     static BitSet without(List<Pair> pairs) {
         BitSet greedy = greedy(pairs);
         int limit = Math.min(EXACT_LIMIT, greedy.cardinality());
@@ -38,8 +41,8 @@ final class BrokenLinks {
     }
 
     /**
-     * A set that adds at most the given number of ranks; empty if there is none. Tries the younger member of each pair
-     * first.
+     * Returns a set that covers all pairs by adding at most {@code more} ranks to {@code chosen}, or an empty set if
+     * there is none. Tries the younger member of each pair first.
      */
     private static BitSet search(List<Pair> pairs, BitSet chosen, int more) {
         for (Pair pair : pairs) {
@@ -56,7 +59,7 @@ final class BrokenLinks {
         return chosen;
     }
 
-    /** Repeatedly picks the member with the most broken links. */
+    /** Builds a cover by repeatedly picking the member with the most broken links. */
     private static BitSet greedy(List<Pair> pairs) {
         BitSet chosen = new BitSet();
         int[] broken = new int[RingTopology.MEMBER_LIMIT];

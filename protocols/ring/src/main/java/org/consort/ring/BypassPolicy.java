@@ -7,8 +7,9 @@ import org.consort.View;
 import org.consort.ring.Probe.Contact;
 
 /**
- * Decides which members the next ring bypasses: the fewest without which the others all hear each other, and those that
- * have not caught up yet. The decision affects only progress, except for {@link #permits}. See
+ * Decides which members the next ring bypasses. These are the fewest members that must be left out so that all other
+ * members can communicate with each other, and the bypassed members that have not caught up yet. The decision affects
+ * only liveness and not safety, except for {@link #permits}. See
  * {@code docs/internals/adr/0046-the-ring-bypasses-silent-members.md}.
  */
 final class BypassPolicy {
@@ -17,16 +18,22 @@ final class BypassPolicy {
     private final RingSettings settings;
     private final MemberStatus status;
 
-    /** Members that can't be in the ring, because some member of it does not hear them or is not heard by them. */
+    /**
+     * The members that can't be in the ring, because their communication with some member of the ring fails in at least
+     * one direction.
+     */
     private BitSet unreachable;
 
     /**
-     * Bypassed members that have caught up. They stay in this set if they fall behind again, so that a change is not
-     * undone halfway.
+     * The bypassed members that have caught up and should return to the ring. They stay in this set even if they fall
+     * behind again, so that a ring change is not undone halfway.
      */
     private final BitSet returning = new BitSet();
 
-    /** Bypassed members that are reachable and have caught up, but were late too recently. */
+    /**
+     * The bypassed members that are reachable and have caught up, but may not return yet because they have recently
+     * responded late.
+     */
     private final BitSet unsteady = new BitSet();
 
     private boolean wantsChange;
@@ -38,24 +45,24 @@ final class BypassPolicy {
         this.unreachable = ring.bypassed();
     }
 
-    /** False if this view could not do without any of its members. */
+    /** Returns true if bypassing is possible at all with this view's size, policy and settings. */
     boolean isPossible() {
         return settings.backlogBytes() != 0
                 && ring.view().policy() != View.Policy.LAST_SURVIVOR
                 && ring.size() > leastLength(ring.size());
     }
 
-    /** True if a member should be bypassed, or should return. */
+    /** Returns true if a member should be bypassed, or a bypassed member should return to the ring. */
     boolean wantsChange() {
         return wantsChange;
     }
 
-    /** True if a bypassed member could return, had it not been late recently. */
+    /** Returns true if a bypassed member is kept out of the ring only because it has recently responded late. */
     boolean isUnsteady(int rank) {
         return unsteady.get(rank);
     }
 
-    /** True if the ring has lost so many members that it can't end without bypassed ones. */
+    /** Returns true if the ring has lost so many members that a view change needs the bypassed members for a quorum. */
     boolean needsBypassed() {
         BitSet present = status.gone(ring.view());
         present.or(ring.bypassed());
@@ -63,7 +70,10 @@ final class BypassPolicy {
         return !Quorum.permits(ring, present, status.dead(ring.view()), settings.resilience());
     }
 
-    /** The members to bypass, if these are excluded. None if the others would be too few. */
+    /**
+     * Returns the members to bypass if the members in {@code gone} are excluded. Returns an empty set if too few
+     * members would remain in the ring.
+     */
     BitSet choose(BitSet gone) {
         BitSet all = ring.bypassed();
         all.andNot(returning);
@@ -72,12 +82,13 @@ final class BypassPolicy {
         if (all.isEmpty() || permits(all, gone)) {
             return all;
         }
-        // The ring needs the members that lag behind, and has to wait for them.
+        // Too few members would remain, so bypass only the unreachable members. The ring needs the members that merely
+        // lag behind, and has to wait for them.
         all.and(unreachable);
         return permits(all, gone) ? all : new BitSet();
     }
 
-    /** Takes the monitor's current findings into account. */
+    /** Recomputes the decision from the response monitor's current observations. */
     void update(ResponseMonitor monitor, Backlog backlog, long nowNanos) {
         if (!isPossible()) {
             return;
@@ -90,7 +101,8 @@ final class BypassPolicy {
             if (ring.isBypassed(rank) && !gone.get(rank)) {
                 unresponsive.set(rank, !monitor.isResponsive(rank));
                 unreachable.set(rank, unresponsive.get(rank) || !isHeard(monitor, rank, gone));
-                // A recent complaint would hold up the change.
+                // A member that is involved in a recent complaint is not ready to return, because the complaint would
+                // delay the ring change.
                 boolean isReady = !unreachable.get(rank)
                         && !status.isDisputed(ring.id(rank), nowNanos)
                         && backlog.lagBytes(rank) <= settings.windowBytes();
@@ -99,19 +111,21 @@ final class BypassPolicy {
             }
         }
         if (ring.hasBypassed() && !permits(unreachable, gone)) {
-            // The bypassed members may be on the side of the majority.
+            // Recompute with the responsive bypassed members included, because they may be on the majority's side of a
+            // partition.
             unreachable = unconnected(monitor, unresponsive, gone);
             unreachable.or(unresponsive);
         }
         BitSet chosen = choose(gone);
-        // If too few members are reachable, another ring would be stuck too.
+        // Do not request a change if too few members are reachable, because the new ring would be stuck too.
         boolean helps = !chosen.isEmpty() || unreachable.isEmpty();
         wantsChange = helps && !ring.isSelfBypassed() && !chosen.equals(ring.bypassed());
     }
 
     /**
-     * The fewest members without which the others hear each other. Members notice a failure at slightly different
-     * times. So once a member is silent for one of them, members that are only late count too.
+     * Returns the fewest members that must be left out so that all other members can communicate with each other.
+     * Members detect a failure at slightly different times. So as soon as one link is reported as silent, links that
+     * are only late also count as broken.
      */
     private BitSet unconnected(ResponseMonitor monitor, BitSet ignored, BitSet gone) {
         BitSet members = (BitSet) ignored.clone();
@@ -132,7 +146,8 @@ final class BypassPolicy {
     }
 
     /**
-     * Whether a bypassed member has contact, in both directions, with the members that would be in the ring with it.
+     * Returns true if a bypassed member has contact, in both directions, with all members that would be in the ring
+     * with it.
      */
     private boolean isHeard(ResponseMonitor monitor, int rank, BitSet gone) {
         for (int other = 0; other < ring.size(); other++) {
@@ -146,7 +161,10 @@ final class BypassPolicy {
         return true;
     }
 
-    /** Whether the others can end this ring, and are enough for the next one. */
+    /**
+     * Returns true if the members that are neither bypassed nor gone are a quorum for ending this ring, and are enough
+     * to form the next ring.
+     */
     private boolean permits(BitSet bypassed, BitSet gone) {
         BitSet others = (BitSet) bypassed.clone();
         others.or(gone);
@@ -156,8 +174,8 @@ final class BypassPolicy {
     }
 
     /**
-     * A ring has a majority of its view, so every quorum meets it. It also has as many members as
-     * {@code ring.resilience} asks for.
+     * Returns the minimum number of members in a ring. A ring must contain a majority of its view, so that it
+     * intersects every quorum. It must also have as many members as {@code ring.resilience} requires.
      */
     private int leastLength(int members) {
         int holders = settings.resilience() == RingSettings.ALL ? 0 : settings.resilience() + 1;

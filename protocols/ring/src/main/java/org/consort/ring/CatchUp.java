@@ -7,14 +7,15 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
 /**
- * Fetches what a bypassed member has missed from the {@link Backlog} of another member, one frame at a time. It
- * receives only blocks that the other member has delivered, so it can deliver them too, even during a view change.
+ * Runs at a bypassed member, and fetches the blocks that it has missed from the {@link Backlog} of another member (the
+ * donor), one frame at a time. The donor sends only blocks that it has already delivered, so this member can deliver
+ * them too, even during a view change.
  */
 final class CatchUp {
 
     private static final long MAX_WAIT_NANOS = 2_000_000_000L;
 
-    /** A member that gets no answer for this long reports it. */
+    /** If requests remain unanswered for this long, this member reports that it is stalled. */
     private static final long REPORT_NANOS = 3_000_000_000L;
 
     private final RingTopology ring;
@@ -26,12 +27,14 @@ final class CatchUp {
     private boolean isRequestPending;
     private long requestedNanos;
 
-    /** On a slow link, a full frame takes much longer than a probe. */
+    /**
+     * The adaptive timeout for a request. On a slow link, a response with a full frame takes much longer than a probe.
+     */
     private long timeoutNanos;
 
     /**
-     * How long the last answer took. The donor's probes queue behind an answer, so the donor may seem silent for that
-     * long.
+     * How long the last response took. The donor's probes queue behind a response, so the donor may appear silent for
+     * that long.
      */
     private long answerNanos;
 
@@ -46,7 +49,10 @@ final class CatchUp {
         this.donor = ring.self();
     }
 
-    /** Called in each period of the monitor. Asks the next member, unless an answer is still expected. */
+    /**
+     * Sends a request to the next donor, unless a response is still expected. Called once in each period of the
+     * response monitor.
+     */
     void tick(long nowNanos) {
         if (isRequestPending) {
             long waitNanos = Math.max(timeoutNanos, monitor.timeoutNanos(donor));
@@ -70,7 +76,10 @@ final class CatchUp {
         }
     }
 
-    /** Handles a response. It is a duplicate if it has no new blocks and does not come from the current donor. */
+    /**
+     * Handles a response, and requests more if the response contained new blocks. A response without new blocks is
+     * ignored as a duplicate unless it is from the current donor.
+     */
     void onResponse(int from, boolean hasNews, long nowNanos) {
         if (!hasNews) {
             isRequestPending &= from != donor;
@@ -87,8 +96,8 @@ final class CatchUp {
     }
 
     /**
-     * A request may be lost with its link. The ring may soon wait for this member, so the next one must not wait for
-     * the timeout.
+     * Abandons the pending request if the link to the donor is down, because the request may be lost. The next request
+     * must not wait for the timeout, because the ring may soon be waiting for this member.
      */
     void linkDown(MemberId peer) {
         isRequestPending &= !peer.equals(ring.id(donor));

@@ -13,7 +13,7 @@ import org.consort.spi.protocol.MemberCodec;
  *
  * @param crashed members that are proven dead
  * @param leaving members that want to leave
- * @param complaints pairs of members of which one does not hear the other
+ * @param complaints pairs of members in which one member receives nothing from the other
  * @param joiners processes that want to join
  */
 record CoordinatorRequest(

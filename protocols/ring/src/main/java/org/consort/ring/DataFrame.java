@@ -6,8 +6,8 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 
 /**
- * Reads the frame that travels around the ring: watermarks, a part of the order, and blocks. A first pass checks the
- * whole frame and changes nothing; a second pass applies it.
+ * Decodes the DATA frame that travels around the ring, which contains watermarks, a part of the total order, and
+ * blocks. A first pass checks the whole frame and changes nothing; a second pass applies it.
  *
  * <pre>
  * stable 8 | everywhere 8 | first number 8 | ranges 4 | { origin 1 | count 4 } | blocks 4 | { block }
@@ -18,10 +18,16 @@ final class DataFrame {
 
     static final int BLOCK_HEADER_BYTES = 18;
 
-    /** Limit for the numbers that wait for delivery. Windows keep correct members far below it. */
+    /**
+     * The maximum count of block numbers that may wait for delivery. The send windows keep correct members far below
+     * this limit.
+     */
     private static final int NUMBERS_LIMIT = 4 * NumberRange.LIMIT;
 
-    /** Limit for the bytes of one origin's blocks. Its window keeps a correct member far below it. */
+    /**
+     * The maximum total size of the blocks that are held for one origin. A correct member's send window keeps it far
+     * below this limit.
+     */
     private static final long ORIGIN_LIMIT_BYTES = 1L << 27;
 
     private static final int BLOCKS_LIMIT = 1 << 16;
@@ -51,15 +57,16 @@ final class DataFrame {
     /**
      * Applies the body of a frame.
      *
-     * @return false if something before it was lost: the sender has to start again from what this member holds
+     * @return false if there is a gap because an earlier frame was lost; the sender then has to resend everything after
+     *     the blocks that this member holds
      */
     boolean apply(ByteReader body) {
         return apply(body, log::take);
     }
 
     /**
-     * Applies blocks that another member has delivered. Even those of level {@code BEST_EFFORT} are delivered in their
-     * order.
+     * Applies blocks from another member's backlog, which that member has already delivered. Even {@code BEST_EFFORT}
+     * blocks are delivered in the total order here, and not on receipt.
      */
     void applyBacklog(ByteReader body) {
         ByteReader in = body.copy();
@@ -79,8 +86,8 @@ final class DataFrame {
     }
 
     /**
-     * Adds blocks that this member has fetched, no matter which member sends them. They are delivered when it is
-     * decided that they belong to this view.
+     * Adds blocks that this member has fetched from any other member during a view change. The blocks are delivered
+     * only when the view change has decided that they belong to this view.
      */
     void applyFill(ByteReader body) {
         ByteReader checked = body.copy();

@@ -3,9 +3,10 @@ package org.consort.ring;
 import java.util.BitSet;
 
 /**
- * Ranks of a view that are proven dead.
+ * The ranks of the members of a view that are proven dead.
  *
- * @param all all of them
- * @param inContact those that took part in no decision without this member
+ * @param all the ranks of all dead members
+ * @param inContact the ranks of the dead members that are known to have taken part in no decision that left out the
+ *     local member
  */
 record DeadRanks(BitSet all, BitSet inContact) {}

@@ -7,14 +7,15 @@ import java.util.Map;
 import org.consort.Member;
 
 /**
- * Computes the delivery cut from the reports of the members: what a view delivers before it ends. First comes every
- * number that any reporter knows and whose block a reporter holds. Then, in the order of origins, come the other blocks
- * that a reporter holds of another member. So the last blocks of leaving members are not lost, and a block that was
- * delivered on first receipt is delivered in this view everywhere. A block that only its origin holds is not in the
- * cut; the origin sends it in the next view.
+ * Computes the delivery cut from the members' flush reports. The cut is the sequence of blocks that every member
+ * delivers before the view ends. It begins with every numbered block that some reporting member holds. These are
+ * followed, in the order of their origins, by the unnumbered blocks that a reporting member other than the origin
+ * holds. So the last blocks of leaving members are not lost, and a block that was delivered on first receipt is
+ * delivered in this view at all members. A block that only its origin holds is not in the cut; the origin sends it
+ * again in the next view.
  *
- * <p>The numbered part ends at the first number without a block. No stable block comes after that: a stable block is
- * held by so many members that every quorum contains one of them.
+ * <p>The numbered part ends at the first number whose block no reporting member holds. No stable block can come after
+ * that number, because a stable block is held by so many members that every quorum contains one of them.
  */
 final class DeliveryCut {
 
@@ -34,9 +35,10 @@ final class DeliveryCut {
     }
 
     /**
-     * The proposal of a coordinator whose reports contain no accepted one.
+     * Computes a new proposal. The coordinator uses this method if no report contains a proposal that was already
+     * accepted.
      *
-     * @param reports by rank of the member that reports
+     * @param reports the flush reports, keyed by the rank of the reporting member
      * @param leaving by rank: true for a member that is not in the next view
      * @param next the next view's timeline, next ordinal, members and bypassed ranks
      */

@@ -7,15 +7,17 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * What one member holds when it freezes: the answer to a flush.
+ * A member's response to a flush during a view change. It describes the order and the blocks that the member holds when
+ * it stops ordering (freezes).
  *
- * @param firstNumber the first number that it still knows
- * @param ranges the order from there on
- * @param releasedSeqs by rank of the origin: the last block before {@code firstNumber}
- * @param heldSeqs by rank of the origin: the last block held
- * @param diedInContact by rank: dead members that took part in no decision without the sender
- * @param acceptedBallot ballot of the last proposal that it accepted, {@link Ballot#NONE} if none
- * @param accepted that proposal
+ * @param firstNumber the first block number that the member has not discarded
+ * @param ranges the order of the blocks from {@code firstNumber} on
+ * @param releasedSeqs for each origin's rank, the sequence number of its last block before {@code firstNumber}
+ * @param heldSeqs for each origin's rank, the sequence number of its last block that the member holds
+ * @param diedInContact the ranks of the dead members that took part in no decision that left out the reporting member
+ * @param acceptedBallot the ballot of the last proposal that the member has accepted, or {@link Ballot#NONE} if it has
+ *     accepted none
+ * @param accepted the last proposal that the member has accepted
  */
 record FlushReport(
         long firstNumber,
@@ -40,7 +42,7 @@ record FlushReport(
         return new FlushReport(first, ranges, released, held, diedInContact, acceptedBallot, accepted);
     }
 
-    /** The last number it knows. */
+    /** Returns the last block number that the reporting member knows. */
     long lastNumber() {
         long last = firstNumber - 1;
         for (NumberRange range : ranges) {

@@ -6,14 +6,15 @@ import org.consort.Member;
 import org.consort.MemberId;
 
 /**
- * A member that is not in the next view. It stays in contact until all members that continue know how the view ended,
- * since it may be the only one that can tell them. In a view of two, the other member could not even form the next view
- * without it.
+ * The final phase of a member that is not in the next view. The member stays in contact until all continuing members
+ * have learned the decision that ended the view, because it may be the only member that can tell them. In a view of
+ * two, the other member could not even form the next view without this member.
  */
 final class LeavingMember {
 
     /**
-     * How long to notify a suspected member: it may have accepted this very proposal, and be waiting for the decision.
+     * How long to keep notifying a suspected member. That member may have accepted this proposal, and be waiting for
+     * the decision.
      */
     private static final long SUSPECT_TIMEOUT_NANOS = 500_000_000L;
 
@@ -38,14 +39,16 @@ final class LeavingMember {
     }
 
     /**
-     * The sender of a frame knows how this view ended: the frame is an answer about that, or belongs to a later view.
+     * Records that a member has learned how this view ended, because it has acknowledged the decision or has sent a
+     * frame of a later view.
      */
     void acknowledgedBy(MemberId member) {
         unacknowledged.remove(member);
     }
 
     /**
-     * Sends the decision to the others, and asks them to acknowledge it. Returns true if no member is left to notify.
+     * Sends the decision to the members that have not acknowledged it yet, if a retransmission is due. Returns true if
+     * no member is left to notify.
      */
     boolean isOver(long nowNanos) {
         boolean waitForAll = nowNanos - beganNanos < SUSPECT_TIMEOUT_NANOS;

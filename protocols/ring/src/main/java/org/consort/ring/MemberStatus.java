@@ -14,12 +14,12 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * What this member knows about the others: whom it suspects, who is proven dead, who wants to leave or to join, and
- * which two can't hear each other. It is kept across views.
+ * Tracks the status of the other members as seen by this member: which are suspected, which are proven dead, which want
+ * to leave or to join, and which pairs can't communicate. The status is kept across views.
  */
 final class MemberStatus {
 
-    /** How long two members may fail to hear each other before one of them is excluded, see {@link BrokenLinks}. */
+    /** How long communication between two members may fail before one of them is excluded; see {@link BrokenLinks}. */
     static final long TIMEOUT_NANOS = 1_500_000_000L;
 
     /** A complaint that is not repeated within this time is dropped. */
@@ -28,7 +28,10 @@ final class MemberStatus {
     /** A request to join that is not repeated within this time is dropped. */
     private static final long JOIN_REQUEST_TTL_NANOS = 2_000_000_000L;
 
-    /** When a partition heals, links come back one after the other, within this time. */
+    /**
+     * The time within which all links are expected to be restored after a partition has healed. Links are restored one
+     * after the other.
+     */
     private static final long RETURN_NANOS = 2_000_000_000L;
 
     private final Set<MemberId> suspected = new HashSet<>();
@@ -38,12 +41,15 @@ final class MemberStatus {
     private final Map<MemberId, Joiner> joiners = new LinkedHashMap<>();
     private final Map<Pair, Complaint> complaints = new HashMap<>();
 
-    /** Members without which this one has agreed to continue in this view, and which may not know of it yet. */
+    /**
+     * The members that this member has agreed to continue without in this view, and that may not have learned of that
+     * decision yet.
+     */
     private final Set<MemberId> leftOut = new HashSet<>();
 
     private long returnUntilNanos = Long.MIN_VALUE;
 
-    /** One member that does not hear another. */
+    /** A complaint that the member {@code reporter} receives nothing from the member {@code target}. */
     record Pair(MemberId reporter, MemberId target) {
         boolean isOf(View view) {
             return view.contains(reporter) && view.contains(target);
@@ -57,20 +63,21 @@ final class MemberStatus {
             return nowNanos - lastNanos < COMPLAINT_TTL_NANOS;
         }
 
-        /** Whether it has lasted for so long that one of the two members is excluded. */
+        /** Returns true if the complaint has lasted so long that one of the two members must be excluded. */
         boolean isDue(long nowNanos) {
             return isFresh(nowNanos) && lastNanos - sinceNanos >= TIMEOUT_NANOS;
         }
     }
 
-    /** Too few members can be reached. */
+    /** Records that the group is stalled because too few members are reachable. */
     void stalls() {
         returnUntilNanos = Long.MAX_VALUE;
     }
 
     /**
-     * Whether silent members may be about to return, since too few could be reached shortly before. This does not end
-     * with the next view: not all of its members may have links with each other yet.
+     * Returns true if silent members may be about to return, because the group has only just recovered from a stall.
+     * This period does not end with the next view, because some members of that view may not have links to each other
+     * yet.
      */
     boolean mayReturn(long nowNanos) {
         if (returnUntilNanos == Long.MAX_VALUE) {
@@ -87,13 +94,15 @@ final class MemberStatus {
         }
     }
 
-    /** A member is proven dead. It may have continued without this one before. */
+    /**
+     * Records that a member is proven dead. Before it died, that member may have continued without the local member.
+     */
     void crashed(MemberId id) {
         crashed.add(id);
         joiners.remove(id);
     }
 
-    /** A dead member took part in no decision without this one. */
+    /** Records that a dead member took part in no decision that left out the local member. */
     void diedInContact(MemberId id) {
         if (crashed.contains(id)) {
             inContact.add(id);
@@ -104,7 +113,10 @@ final class MemberStatus {
         leftOut.add(id);
     }
 
-    /** A member has passed all decisions so far. Returns true if one of them had left it out. */
+    /**
+     * Records that a member has learned of all decisions so far. Returns true if one of those decisions had left that
+     * member out.
+     */
     boolean includes(MemberId id) {
         return leftOut.remove(id);
     }
@@ -133,7 +145,7 @@ final class MemberStatus {
         complaints.put(pair, new Complaint(since, nowNanos));
     }
 
-    /** Enters a view, and forgets members and complaints that it does not concern. */
+    /** Switches to a new view, and discards the status and the complaints of members that are not in that view. */
     void enter(View view) {
         keepMembers(suspected, view);
         keepMembers(crashed, view);
@@ -156,7 +168,7 @@ final class MemberStatus {
         }
     }
 
-    /** Forgets joiners that are in the view already. */
+    /** Discards the join requests of processes that are already in the view. */
     void dropKnown(View view) {
         for (MemberId id : List.copyOf(joiners.keySet())) {
             if (view.contains(id)) {
@@ -177,25 +189,31 @@ final class MemberStatus {
         return leaving.contains(id);
     }
 
-    /** True if suspected or dead: nobody waits for such a member. */
+    /** Returns true if the member is suspected or dead, so that the protocol does not wait for it. */
     boolean isGone(MemberId id) {
         return suspected.contains(id) || crashed.contains(id);
     }
 
-    /** By rank: the members that are suspected or dead. */
+    /** Returns the ranks of the members that are suspected or dead. */
     BitSet gone(View view) {
         BitSet ranks = suspected(view);
         ranks.or(dead(view).all());
         return ranks;
     }
 
-    /** Gone, or left out because two members have not heard each other for too long. */
+    /**
+     * Returns true if the member is suspected or dead, or has been chosen for exclusion because two members have been
+     * unable to communicate for too long.
+     */
     boolean mustBeExcluded(View view, MemberId id, long nowNanos) {
         return isGone(id)
                 || !complaints.isEmpty() && unconnected(view, nowNanos).get(view.rankOf(id));
     }
 
-    /** By rank: members that are not gone, but without which the others can all hear each other. */
+    /**
+     * Returns the ranks of the members that are neither suspected nor dead, but must be excluded so that all other
+     * members can communicate with each other.
+     */
     private BitSet unconnected(View view, long nowNanos) {
         List<BrokenLinks.Pair> broken = new ArrayList<>();
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
@@ -210,7 +228,10 @@ final class MemberStatus {
         return broken.isEmpty() ? new BitSet() : BrokenLinks.without(broken);
     }
 
-    /** Joiners with a recent request, whose names are free in a view without suspected and dead members. */
+    /**
+     * Returns the joiners that have recently requested to join, and whose names are not taken by a member of the view.
+     * Suspected and dead members do not block their names.
+     */
     List<Member> joiners(View view, long nowNanos) {
         List<Member> waiting = new ArrayList<>();
         for (Joiner joiner : joiners.values()) {
@@ -225,7 +246,7 @@ final class MemberStatus {
         return waiting;
     }
 
-    /** By rank: the members that this one suspects. */
+    /** Returns the ranks of the members that the local member suspects. */
     BitSet suspected(View view) {
         BitSet ranks = new BitSet();
         for (MemberId id : suspected) {
@@ -238,7 +259,8 @@ final class MemberStatus {
     }
 
     /**
-     * Whether two of these members do not hear each other at the moment, and it is too early to exclude one of them.
+     * Returns true if two of the given members currently can't communicate, but the complaint is too recent to exclude
+     * one of them.
      */
     boolean isUndecided(View view, BitSet ranks, long nowNanos) {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
@@ -254,7 +276,10 @@ final class MemberStatus {
         return false;
     }
 
-    /** Whether a member has recently complained about another, or another of it. */
+    /**
+     * Returns true if the member has recently complained about another member, or another member has recently
+     * complained about it.
+     */
     boolean isDisputed(MemberId id, long nowNanos) {
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
             Pair pair = entry.getKey();
@@ -266,7 +291,10 @@ final class MemberStatus {
         return false;
     }
 
-    /** The members that do not hear each other, for operators; empty if there are none. */
+    /**
+     * Returns a description, for operators, of the pairs of members that can't communicate. The result is empty if
+     * there are none.
+     */
     String brokenLinks(View view, long nowNanos) {
         List<String> pairs = new ArrayList<>();
         for (Map.Entry<Pair, Complaint> entry : complaints.entrySet()) {
@@ -291,7 +319,10 @@ final class MemberStatus {
         return new DeadRanks(all, together);
     }
 
-    /** The complaints to report to the coordinator: this member's own suspicions, and complaints of others. */
+    /**
+     * Returns the complaints to report to the coordinator, which are this member's own suspicions and the recent
+     * complaints of other members.
+     */
     List<Pair> complaints(MemberId self, long nowNanos) {
         List<Pair> all = new ArrayList<>();
         for (MemberId id : suspected) {
@@ -306,11 +337,11 @@ final class MemberStatus {
     }
 
     /**
-     * True if a member must be excluded or wants to leave, or a process wants to join. The last two wait while a member
-     * is bypassed.
+     * Returns true if a view change is needed, because a member must be excluded or wants to leave, or a process wants
+     * to join. Leaves and joins are postponed while any member is bypassed.
      */
     boolean wantsChange(RingTopology ring, long nowNanos) {
-        // Called after every frame: most of the time there is nothing to check.
+        // Do the cheap check first. This method is called after every frame, and usually there is nothing to examine.
         return hasAnything() && isConcerned(ring.view(), !ring.hasBypassed(), nowNanos);
     }
 
@@ -331,7 +362,7 @@ final class MemberStatus {
         return isComplete && !joiners(view, nowNanos).isEmpty();
     }
 
-    /** True while a complaint may become due. */
+    /** Returns true if there is a complaint that may lead to an exclusion. */
     boolean hasComplaints() {
         return !complaints.isEmpty();
     }

@@ -1,47 +1,55 @@
 package org.consort.ring;
 
-/** The kinds of the ring's frames. The kind is the first byte of a frame, and the {@link RingId} follows. */
+/**
+ * The message types of the ring protocol. The type is the first byte of a frame, and is followed by the {@link RingId}.
+ */
 final class MessageKind {
 
-    /** Around the ring: watermarks, order, blocks. */
+    /** Sent around the ring: watermarks, a part of the total order, and blocks. */
     static final int DATA = 1;
-    /** To the successor: where shall I begin? */
+    /** To the successor: asks from which blocks the sender should start or resume sending. */
     static final int HELLO = 2;
-    /** To the predecessor: this is what I hold. */
+    /** To the predecessor: the response to HELLO, which lists the block numbers and blocks that the sender holds. */
     static final int READY = 3;
-    /** Around the ring: the answers to a vote so far. */
+    /** Sent around the ring: the answers to a vote that have been collected so far. */
     static final int VOTE = 4;
-    /** To the coordinator: reasons for a new view. */
+    /** To the coordinator: requests a view change, and lists the reasons for it. */
     static final int REQUEST = 5;
-    /** From the coordinator: freeze, and report what you hold. */
+    /**
+     * From the coordinator: asks the receiver to stop ordering (freeze), and to report the blocks that it holds. This
+     * is the prepare phase of Paxos.
+     */
     static final int FLUSH = 6;
-    /** To the coordinator: what is held. */
+    /** To the coordinator: the response to FLUSH, which lists the order and the blocks that the sender holds. */
     static final int REPORT = 7;
-    /** From the coordinator: the next view, and what is delivered before it. */
+    /** From the coordinator: proposes the next view, and the blocks that are delivered before it. */
     static final int PROPOSE = 8;
-    /** To the coordinator: accepted, and all of it is held. */
+    /** To the coordinator: the sender has accepted the proposal, and holds all of its blocks. */
     static final int ACCEPT = 9;
-    /** To a coordinator: a higher ballot was promised. */
+    /** To a coordinator: refuses its ballot, because the sender has promised a higher ballot. */
     static final int REFUSE = 10;
-    /** From the coordinator, or any member that knows: this is decided. */
+    /** From the coordinator, or from any member that has learned the decision: announces the decided proposal. */
     static final int INSTALL = 11;
-    /** To a member that holds them: send me these blocks. */
+    /** To a member that holds the blocks: requests blocks that the sender lacks for a proposal. */
     static final int FETCH = 12;
-    /** The requested blocks. */
+    /** The response to FETCH, which contains the requested blocks. */
     static final int FILL = 13;
-    /** To a member that is ahead: how did this view end? */
+    /** To a member that is in a later ring: asks for the decision that ended the sender's ring. */
     static final int QUERY = 14;
-    /** To a member that is more than one view behind: you are excluded. */
+    /** To a member that is more than one view behind: notifies the receiver that it has been excluded. */
     static final int OUTDATED = 15;
-    /** To all: have you stopped this view? */
+    /** To all members, for a linearizable read: asks whether the receiver has stopped ordering in this view. */
     static final int READ = 16;
-    /** To the member that asked: not yet, and this is the last number covered here. */
+    /**
+     * The response to READ: the sender has not stopped ordering in this view. It contains the last block number that
+     * the sender covers.
+     */
     static final int RUNNING = 17;
-    /** To all: these are the members that I hear. */
+    /** To all members: a liveness probe that lists the members from which the sender receives frames. */
     static final int PROBE = 18;
-    /** From a bypassed member: send me what you have delivered from this number on. */
+    /** From a bypassed member: requests the blocks that the receiver has delivered, from a given block number on. */
     static final int CATCH_UP = 19;
-    /** To a bypassed member: order and blocks that were delivered. */
+    /** To a bypassed member: the response to CATCH_UP, which contains delivered blocks and their order. */
     static final int BACKLOG = 20;
 
     private MessageKind() {}

@@ -4,11 +4,11 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * Blocks of one origin that a member fetches from another.
+ * A range of one origin's blocks that a member lacks, and fetches from another member.
  *
  * @param origin rank of the origin
- * @param first sequence number of the first
- * @param last sequence number of the last
+ * @param first sequence number of the first missing block
+ * @param last sequence number of the last missing block
  */
 record MissingBlocks(int origin, long first, long last) {
 

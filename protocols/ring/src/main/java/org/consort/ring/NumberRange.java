@@ -6,7 +6,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * Consecutive numbers of blocks of one origin. The order is sent as a list of such ranges.
+ * A run of consecutive block numbers that are all assigned to blocks of the same origin. The total order is sent as a
+ * list of such ranges.
  *
  * @param origin rank of the origin
  * @param count how many blocks, at least 1
@@ -28,7 +29,7 @@ record NumberRange(int origin, int count) {
         return ranges;
     }
 
-    /** How many numbers from this one on belong to the same origin. */
+    /** Returns the count of consecutive block numbers, starting at {@code first}, that belong to the same origin. */
     static int lengthFrom(BlockOrder numbers, long first, long last) {
         int origin = numbers.originOf(first);
         long number = first + 1;

@@ -3,8 +3,8 @@ package org.consort.ring;
 import org.consort.spi.protocol.Block;
 
 /**
- * The blocks of one origin in one view that this member holds. They have no gaps, and are kept until all members hold
- * them. Sequence numbers begin with 1 in each view.
+ * The blocks that this member holds from one origin in one view. The blocks have no gaps, and are kept until all
+ * members hold them. Their sequence numbers begin with 1 in each view.
  */
 final class OriginLog {
 
@@ -25,7 +25,7 @@ final class OriginLog {
         return held;
     }
 
-    /** Bytes of the blocks kept. */
+    /** Returns the total size of the blocks that are held and not yet released, in bytes. */
     long heldBytes() {
         return heldBytes;
     }
@@ -49,7 +49,7 @@ final class OriginLog {
         return slots[slot(seq)];
     }
 
-    /** Releases the next block. */
+    /** Releases the oldest block that is still held. */
     void releaseNext() {
         Block block = at(released + 1);
         forget(++released);
@@ -73,7 +73,7 @@ final class OriginLog {
         }
     }
 
-    @SuppressWarnings("NullAway") // an empty slot is never read: at() checks the range
+    @SuppressWarnings("NullAway") // An empty slot is never read, because at() checks the range.
     private void forget(long seq) {
         slots[slot(seq)] = null;
     }

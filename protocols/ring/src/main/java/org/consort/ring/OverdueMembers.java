@@ -4,13 +4,17 @@ import java.util.BitSet;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Complains about bypassed members that don't return, although they may be alive: they never entered the view, are late
- * too often, or have missed more than the backlog holds. Nothing else would exclude them, so their own clients, joins
- * and leaves would wait forever.
+ * Reports bypassed members to the host for exclusion if they do not return to the ring, even though they may be alive.
+ * This applies to members that never entered the view, that respond late too often, or that have missed more than the
+ * backlog can hold. No other mechanism would exclude such members, so their own clients, and all joins and leaves,
+ * would wait forever.
  */
 final class OverdueMembers {
 
-    /** For how many response timeouts a member may answer without becoming steady enough to return. */
+    /**
+     * The number of response timeouts for which a bypassed member may keep responding too irregularly to return, before
+     * it is reported.
+     */
     private static final int UNSTEADY_TIMEOUTS = 30;
 
     private final RingTopology ring;
@@ -25,7 +29,7 @@ final class OverdueMembers {
     /** The bypassed members that are not known to have entered this ring. */
     private final BitSet inEarlierRing;
 
-    /** By rank: for how long nothing but its delays has kept the member out of this ring. */
+    /** For each rank, the total time for which only its late responses have kept the member out of this ring. */
     private final long[] unsteadyNanos;
 
     private long bypassingNanos;
@@ -43,9 +47,9 @@ final class OverdueMembers {
     }
 
     /**
-     * Takes over what was known in the last ring.
+     * Carries over from the previous ring which members are known to have entered the view.
      *
-     * @param hasOrdered whether a block has passed all members of that ring
+     * @param hasOrdered true if a block has passed through all members of the previous ring
      */
     void follow(OverdueMembers last, boolean hasOrdered) {
         for (int rank = 0; rank < ring.size(); rank++) {
@@ -57,14 +61,14 @@ final class OverdueMembers {
     }
 
     /**
-     * A frame of this ring or an earlier one has arrived. This also counts before a bypass: the member may be bypassed
-     * in the next ring.
+     * Records that a member has entered the view, because it has sent a frame of this ring or of an earlier ring. This
+     * is recorded even for members that are not bypassed, because they may be bypassed in the next ring.
      */
     void onFrame(int rank) {
         unseen.clear(rank);
     }
 
-    /** A bypassed member has sent a probe in this ring. */
+    /** Records that a bypassed member has entered this ring, which it has shown by sending a probe. */
     void enteredRing(int rank) {
         inEarlierRing.clear(rank);
     }
@@ -77,7 +81,8 @@ final class OverdueMembers {
     /** Called in each period of the monitor. */
     void tick(BypassPolicy policy) {
         bypassingNanos += monitor.periodNanos();
-        // A suspected member does not count for the quorum, so a complaint would block the group permanently.
+        // Do not complain if the bypassed members are needed for a quorum. A complaint makes a member suspected, and a
+        // suspected member does not count towards the quorum, so the group would be blocked permanently.
         boolean canExclude = !policy.needsBypassed();
         // Only a member's predecessor in the view exchanges a handshake with that member. In an idle group,
         // the other members can't tell a member that never entered from a member that has fallen silent since.

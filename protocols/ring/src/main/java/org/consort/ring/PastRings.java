@@ -8,20 +8,22 @@ import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rings that have ended here, but that another member may still be in. That is only the last one, unless a member
- * is bypassed: it has to pass through all rings that it has missed.
+ * Retains the rings that have ended at this member, but that another member may still be in, so that its requests can
+ * be answered. Normally only the most recent ring is retained. More rings are retained while a member is bypassed,
+ * because that member has to pass through all rings that it has missed.
  */
 final class PastRings {
 
-    /** The oldest is first. */
+    /** The retained rings, oldest first. */
     private final List<RingView> rings = new ArrayList<>();
 
-    /** A ring has ended, and the next one begins. */
+    /** Adds a ring that has ended, when the ring {@code next} begins. */
     void add(RingView ended, RingTopology next) {
         if (next.hasBypassed()) {
             ended.retainForBypassed();
         } else {
-            // Every member of the next ring has answered a flush of this one.
+            // Older rings are no longer needed, because every member of the next ring has responded to a flush of the
+            // ring that has just ended.
             clear();
         }
         rings.add(ended);
@@ -32,7 +34,7 @@ final class PastRings {
         }
     }
 
-    /** The ring that has ended last. */
+    /** Returns the most recently ended ring, or null if none is retained. */
     @Nullable
     RingView last() {
         return rings.isEmpty() ? null : rings.get(rings.size() - 1);
@@ -50,7 +52,7 @@ final class PastRings {
         return false;
     }
 
-    /** A member is in the current ring. */
+    /** Records that a member has reached the current ring, so that it needs nothing more from the past rings. */
     void passed(MemberId member) {
         passed(member, rings.size());
     }
@@ -65,7 +67,7 @@ final class PastRings {
         return rings.isEmpty();
     }
 
-    /** Releases all of them. */
+    /** Closes all retained rings, and releases their blocks. */
     void clear() {
         for (RingView ring : rings) {
             ring.close();

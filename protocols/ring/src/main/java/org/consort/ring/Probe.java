@@ -4,24 +4,25 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * The status that a member sends while the ring is stuck or bypasses a member.
+ * The liveness message that a member sends while the ring is stuck or bypasses a member.
  *
- * @param asks whether the receiver has to send probes too
- * @param wantsReply whether the receiver has to send one to the sender, even if it does not watch it
- * @param isPartial whether the sender does not know yet, or does not check, which of all members it hears
- * @param delivered the last number that the sender has delivered in this ring
- * @param contacts by rank: how well the sender hears each member
+ * @param asks true if the receiver must start sending probes too
+ * @param wantsReply true if the receiver must send a probe to the sender, even if it does not monitor the sender
+ * @param isPartial true if the contacts are incomplete, because the sender does not monitor all members, or has not
+ *     monitored them for long enough
+ * @param delivered the last block number that the sender has delivered in this ring
+ * @param contacts for each rank, how recently the sender has received a frame from that member
  */
 record Probe(boolean asks, boolean wantsReply, boolean isPartial, long delivered, Contact[] contacts) {
 
     private static final Contact[] CONTACTS = Contact.values();
 
-    /** How well one member hears another. */
+    /** How recently one member has received a frame from another member. */
     enum Contact {
         HEARD,
-        /** Not heard for half of the response timeout. */
+        /** No frame has arrived for half of the response timeout. */
         LATE,
-        /** Not heard for the whole response timeout. */
+        /** No frame has arrived for the whole response timeout. */
         SILENT
     }
 

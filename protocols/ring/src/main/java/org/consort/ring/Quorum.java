@@ -3,7 +3,10 @@ package org.consort.ring;
 import java.util.BitSet;
 import org.consort.View;
 
-/** Decides which members may form the next view: pure functions of the ranks of the last one. */
+/**
+ * Decides which sets of members may form the next view. All methods are pure functions of the members' ranks in the
+ * previous view.
+ */
 final class Quorum {
 
     private Quorum() {}
@@ -13,11 +16,11 @@ final class Quorum {
     }
 
     /**
-     * True if the present members may continue without the others.
+     * Returns true if the present members may continue without the missing members.
      *
-     * @param present ranks that answered
-     * @param dead ranks proven dead
-     * @param resilience at least so many members besides the sequencer hold a stable block
+     * @param present the ranks of the members that have responded
+     * @param dead the ranks of the members that are proven dead
+     * @param resilience the minimum number of members, besides the sequencer, that hold a stable block
      */
     static boolean permits(View view, BitSet present, DeadRanks dead, int resilience) {
         return permitsByPolicy(view, present, dead)
@@ -25,19 +28,23 @@ final class Quorum {
                         || present.cardinality() >= view.size() - effectiveResilience(view.size(), resilience));
     }
 
-    /** Like the other {@code permits}, but bypassed members alone are never enough: they lack stable blocks. */
+    /**
+     * Like the other {@code permits} method, but also requires a present member that is not bypassed, because bypassed
+     * members may lack stable blocks.
+     */
     static boolean permits(RingTopology ring, BitSet present, DeadRanks dead, int resilience) {
         return permits(ring.view(), present, dead, resilience)
                 && !minus(present, ring.bypassed()).isEmpty();
     }
 
     /**
-     * True if the present members are more than half of those not proven dead, and the others were never able to
-     * continue without them.
+     * Returns true if the present members are more than half of the members that are not proven dead, and the missing
+     * members could never have continued without the present members.
      *
-     * <p>The dead do not continue, but they may have done so before: members that lost contact with the present ones
-     * may have ordered many blocks before they died, and others that joined them may be alive. So a death does not
-     * count if all members out of contact, dead or alive, could have been a quorum together.
+     * <p>Dead members can't continue now, but they may have done so earlier. Members that lost contact with the present
+     * members may have ordered many blocks before they died, and nodes that joined them may still be alive. So deaths
+     * do not reduce the required majority if all members that were out of contact, dead or alive, could together have
+     * formed a quorum.
      */
     static boolean isMajority(View view, BitSet present, DeadRanks dead) {
         BitSet living = minus(all(view), minus(dead.all(), present));
@@ -47,8 +54,8 @@ final class Quorum {
     }
 
     /**
-     * True if every quorum that is possible, or ever was, contains one of these members. They are alive, so no member
-     * can have proof of their deaths.
+     * Returns true if every quorum that is possible, or ever was possible, contains one of the given members. These
+     * members are alive, so no member can have proof of their deaths.
      */
     static boolean blocks(View view, BitSet living) {
         BitSet rest = minus(all(view), living);
@@ -75,7 +82,10 @@ final class Quorum {
         return Math.min(resilience, members - 1);
     }
 
-    /** Whether each majority contains a holder of every stable block: {@code resilience + 1} members hold it. */
+    /**
+     * Returns true if, for every stable block, each majority contains a member that holds the block. A stable block is
+     * held by {@code resilience + 1} members.
+     */
     static boolean isSafe(View.Policy policy, int members, int resilience) {
         return policy == View.Policy.LAST_SURVIVOR
                 || effectiveResilience(members, resilience) + 1 + majorityOf(members) > members;

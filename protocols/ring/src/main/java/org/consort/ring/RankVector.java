@@ -18,14 +18,14 @@ final class RankVector {
         }
     }
 
-    /** A set of ranks: a byte for each member. */
+    /** Writes a set of ranks as one byte for each member. */
     static void writeRanks(Frame frame, BitSet ranks, int members) {
         for (int rank = 0; rank < members; rank++) {
             frame.putByte(ranks.get(rank) ? 1 : 0);
         }
     }
 
-    /** A member's rank, 1 byte. */
+    /** Reads a member's rank, which is one byte, and checks that it is in the view. */
     static int rank(ByteReader in, int members) {
         int rank = in.getByte();
         in.check(rank < members, "a rank outside the view");

@@ -9,13 +9,14 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads without a log entry. Whatever any member has delivered in this view is covered at the first ranks,
- * up to the stabilizer. A member can deliver something in a later view only after a quorum has stopped this one. So one
- * query is enough: <i>have you stopped?</i> When so many members have answered no that the others can't contain a
- * quorum, the reading member waits until it has delivered everything that was covered when it asked.
+ * Implements linearizable reads without a log entry. Every block that any member has delivered in this view is covered
+ * (held, with its number) by all members from the sequencer to the stabilizer. A member can deliver a block in a later
+ * view only after a quorum has stopped ordering in this view. So a single query is enough, which asks each member
+ * whether it has stopped. Once so many members have answered no that the remaining members can't form a quorum, the
+ * reading member waits until it has delivered everything that was covered at the time of the query.
  *
- * <p>All waiting reads share one query, and reads that arrive meanwhile share the next one. In a new view, all of them
- * are asked again.
+ * <p>All waiting reads share one query, and reads that arrive during a query share the next query. In a new view, the
+ * query is repeated for all pending reads.
  */
 final class ReadIndex {
 
@@ -52,7 +53,7 @@ final class ReadIndex {
         this.context = context;
     }
 
-    /** This member wants to read. Returns false if too many reads are waiting. */
+    /** Registers a read of this member. Returns false if too many reads are waiting. */
     boolean request(long token) {
         if (tokens == LIMIT) {
             return false;
@@ -62,12 +63,15 @@ final class ReadIndex {
         return true;
     }
 
-    /** True while answers of others are missing. */
+    /** Returns true while a query is waiting for responses from other members. */
     boolean hasPendingQuery() {
         return open != null;
     }
 
-    /** A new ring begins. Answers from the last one say nothing about it, so its reads are asked again. */
+    /**
+     * Queues all pending reads for a new query when a new ring begins, because responses from the previous ring are not
+     * valid in the new ring.
+     */
     void enter() {
         List<Long> all = new ArrayList<>();
         answered.forEach(query -> all.addAll(query.tokens));
@@ -82,7 +86,10 @@ final class ReadIndex {
         open = null;
     }
 
-    /** Asks for all waiting reads, unless this member itself is frozen. Then reports the reads that can be done. */
+    /**
+     * Starts a query for all waiting reads, unless this member is frozen for a view change. Then reports to the host
+     * the reads that can proceed.
+     */
     void burstEnd(RingView ring, long nowNanos) {
         if (open == null && !waiting.isEmpty() && !ring.acceptor().isFrozen()) {
             Query query = begin(ring);
@@ -97,7 +104,7 @@ final class ReadIndex {
         completeReads(ring.log());
     }
 
-    /** A link has gone down or come up. What was sent over it may be lost, so the query is repeated. */
+    /** Schedules the query to be sent again, because a link has gone down or come up, so frames on it may be lost. */
     void retransmit() {
         Query query = open;
         if (query != null) {
@@ -106,8 +113,8 @@ final class ReadIndex {
     }
 
     /**
-     * Another member asks. If this one has stopped the view, it does not answer: the other member will learn how the
-     * view ends.
+     * Handles another member's query. If this member has stopped ordering in the view, it does not respond; the
+     * querying member will learn of the view change instead.
      */
     void onQuery(RingView ring, ReceivedFrame frame) {
         long round = frame.in().getCounter();
@@ -117,7 +124,10 @@ final class ReadIndex {
         }
     }
 
-    /** The response of a member that had not stopped, and had covered the numbers up to this one. */
+    /**
+     * Handles the response of a member that has not stopped ordering. The response contains the last block number that
+     * the responding member covers.
+     */
     void running(RingView ring, ReceivedFrame frame) {
         long round = frame.in().getCounter();
         long covered = frame.in().getCounter();

@@ -7,43 +7,52 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Finds out which members hear each other when the ring is stuck. A member that waits for the ring and sees no progress
- * for one period sends a {@link Probe} to the members that it watches in each period, and they answer. A ring that is
- * idle or makes progress sends none.
+ * Detects which members can communicate with each other when the ring is stuck. If a member is waiting for the ring and
+ * sees no progress for one period, it sends a {@link Probe} in each period to the members that it monitors, and those
+ * members respond. No probes are sent while the ring is idle or making progress.
  *
- * <p>In a small ring, each member watches all others. In a large one, it watches its two neighbours, since a stuck ring
- * has a broken edge. Only a member that misses a neighbour becomes a <em>witness</em>: it watches all members, and
- * tells them what it finds. So the number of probes grows linearly with the size, and several failures take no longer
- * to find than one.
+ * <p>In a small ring, each member monitors all other members. In a large ring, a member monitors only its two
+ * neighbours, because a stuck ring must have a broken link between two neighbours. Only a member that stops receiving
+ * frames from a neighbour becomes a <em>witness</em>, which monitors all members and reports its observations to them.
+ * So the number of probes grows linearly with the size of the ring, and several failures are detected as quickly as
+ * one.
  *
- * <p>Silence is counted in periods that this member has observed, not in time. So its own pauses don't count.
+ * <p>Silence is counted in periods that this member has observed, and not in elapsed time, so pauses of this member's
+ * own process do not count as silence.
  */
 final class ResponseMonitor {
 
     private static final long PERIOD_NANOS = 20_000_000L;
 
-    /** A member leaves it to the older witnesses if it hears this many. */
+    /**
+     * A member does not become a witness (a monitor of all members) if it receives reports from this many older
+     * witnesses.
+     */
     private static final int ENOUGH_WITNESSES = 2;
 
     /**
-     * A witness asks all members for a reply once in this many periods. More replies could pile up at a slow witness.
+     * A witness asks all members for a reply (a roll call) once in this many periods. More frequent replies could pile
+     * up at a slow witness.
      */
     private static final int ROLL_CALL_PERIODS = 16;
 
     /** A member continues to send probes for this many periods after it was asked to. */
     private static final int ASKED_PERIODS = 3;
 
-    /** The shortest timeout. */
+    /** The minimum response timeout, in periods. */
     private static final int MIN_PERIODS = 6;
 
     private static final Contact[] NOT_REPORTED = {};
 
-    /** Why this member may have to send probes. */
+    /** Specifies when this member has to send probes. */
     enum Need {
         NONE,
-        /** It waits for the ring. */
+        /** Probes are sent if the ring makes no progress, because this member is waiting for the ring. */
         IF_STUCK,
-        /** It waits for a member that the ring has continued without. */
+        /**
+         * Probes are sent in every period, because this member is waiting for a member that the ring has continued
+         * without.
+         */
         ALWAYS
     }
 
@@ -53,39 +62,39 @@ final class ResponseMonitor {
     private final ProtocolContext context;
     private final long periodNanos;
 
-    /** By rank: periods since the member was heard. */
+    /** For each rank, the number of periods since the last frame from that member. */
     private final int[] missed;
 
-    /** By rank: periods for which the member has been sending probes without being late. */
+    /** For each rank, the number of consecutive periods in which that member has sent probes without being late. */
     private final int[] steady;
 
     private final Contact[] own;
     private final Contact[][] reported;
 
-    /** By rank: periods since the member's last probe. */
+    /** For each rank, the number of periods since that member's last probe. */
     private final int[] reportAge;
 
-    /** By rank: how well the member is heard by the witness that hears it best. */
+    /** For each rank, the best contact with that member that any witness has reported. */
     private final Contact[] witnessed;
 
-    /** By rank: the last step of a view change from which a frame has arrived. */
+    /** For each rank, the message type of the last view change step that was received from that member. */
     private final int[] lastStep;
 
     private final BitSet watched = new BitSet();
     private final BitSet owedReply = new BitSet();
 
-    /** The members that have not answered this witness's last roll call. */
+    /** The members that have not replied since this member, as a witness, last asked all members for a reply. */
     private final BitSet absent = new BitSet();
 
     private int periodsToRollCall;
 
-    /** Whether answers to a roll call or to a view change are still coming in. */
+    /** True while responses to a roll call or to a view change are still arriving. */
     private boolean isReceivingAnswers;
 
     /** For how many periods this member has been a witness. */
     private int witnessPeriods;
 
-    /** Periods since a member has taken another step of a view change that this one coordinates. */
+    /** The number of periods since any member last completed a step of the view change that this member coordinates. */
     private int idlePeriods;
 
     private int askedPeriods;
@@ -97,7 +106,8 @@ final class ResponseMonitor {
         this.log = log;
         this.status = status;
         this.context = context;
-        // Each bypassed member sends probes to all others.
+        // Lengthen the period if many members are bypassed, because each bypassed member sends probes to all other
+        // members.
         periodNanos = PERIOD_NANOS * (1 + (ring.size() - ring.length()) / RingTopology.SMALL_SIZE);
         reportAge = new int[ring.size()];
         lastStep = new int[ring.size()];
@@ -109,7 +119,7 @@ final class ResponseMonitor {
         reset();
     }
 
-    /** Any frame of this ring has arrived. */
+    /** Records that a frame of this ring, of any type, has arrived from a member. */
     void onFrame(int rank, int kind) {
         boolean isStep = kind == MessageKind.REPORT
                 || kind == MessageKind.ACCEPT
@@ -119,7 +129,8 @@ final class ResponseMonitor {
             idlePeriods = 0;
             isReceivingAnswers = true;
         }
-        // A member repeats its request even if it does not hear this one, and in a large ring it does not say so.
+        // In a large ring, a REQUEST does not count as contact. A member repeats its request even if it receives
+        // nothing from this member, and in a large ring it does not report that failure.
         if (isSmall() || kind != MessageKind.REQUEST) {
             missed[rank] = 0;
             isReceivingAnswers |= absent.get(rank);
@@ -139,7 +150,7 @@ final class ResponseMonitor {
         }
     }
 
-    /** False while a period runs. */
+    /** Returns true if no period is running, or the current period has ended. */
     boolean isDue(long nowNanos) {
         return dueNanos == Long.MAX_VALUE || nowNanos >= dueNanos;
     }
@@ -153,7 +164,8 @@ final class ResponseMonitor {
     }
 
     /**
-     * Begins the next period, if there is a reason. Returns true if one has ended, so that contacts may have changed.
+     * Ends the current period, sends probes if necessary, and begins the next period if monitoring is still needed.
+     * Returns true if a period has ended, in which case the contacts may have changed.
      */
     boolean tick(Need need, boolean coordinates, long nowNanos) {
         boolean hasEnded = dueNanos != Long.MAX_VALUE;
@@ -167,7 +179,8 @@ final class ResponseMonitor {
             boolean isWitness = isSmall() || ring.isSelfBypassed() || asks && hasToWitness(coordinates);
             boolean isRollCall = startRollCall(isWitness);
             watch(asks);
-            // In a large ring, a probe may be waiting behind the answers of all members.
+            // In a large ring, do not count silence while responses are still arriving, because a probe may be queued
+            // behind the responses of all members.
             if (isSmall() || !isReceivingAnswers) {
                 countSilence();
                 witnessPeriods += isWitness ? 1 : 0;
@@ -183,8 +196,9 @@ final class ResponseMonitor {
     }
 
     /**
-     * How well one member hears another, as far as this member knows. One that is not a witness is assumed to hear what
-     * the witnesses hear.
+     * Returns how well the member {@code listener} receives frames from the member {@code speaker}, according to the
+     * reports that have arrived here. A listener that is not a witness is assumed to have the same contacts as the
+     * witnesses.
      */
     Contact contact(int listener, int speaker) {
         Contact[] known = contactsOf(listener);
@@ -206,7 +220,10 @@ final class ResponseMonitor {
         return rank == ring.self() || reported[rank].length > 0 && own[rank] == Contact.HEARD;
     }
 
-    /** True if the member has been responsive for so long that any member that does not hear it has said so. */
+    /**
+     * Returns true if the member has been responsive for so long that any member that can't receive its frames would
+     * have reported this by now.
+     */
     boolean isSteady(int rank) {
         return steady[rank] * periodNanos > timeoutNanos(rank);
     }
@@ -225,7 +242,10 @@ final class ResponseMonitor {
         return ring.size() <= RingTopology.SMALL_SIZE;
     }
 
-    /** True until this member has watched all others for long enough to find them late. */
+    /**
+     * Returns true if this member's observations are incomplete, because it has not monitored all other members for
+     * long enough to detect late members.
+     */
     private boolean isPartial() {
         return !isSmall() && !isLateAfter(witnessPeriods, ring.self());
     }
@@ -234,7 +254,11 @@ final class ResponseMonitor {
         return periods * periodNanos > timeoutNanos(rank) / 2;
     }
 
-    /** A coordinator also depends on its links to members that are not its neighbours. */
+    /**
+     * Returns true if this member must become a witness, which monitors all members. That is the case if a monitored
+     * member is late and there are too few older witnesses. It is also the case for a coordinator whose view change
+     * makes no progress, because a coordinator also depends on its links to members that are not its neighbours.
+     */
     private boolean hasToWitness(boolean coordinates) {
         boolean missesOne = false;
         int olderWitnesses = 0;
@@ -323,12 +347,14 @@ final class ResponseMonitor {
     private void probe(boolean asks, boolean isWitness, boolean isRollCall, boolean coordinates) {
         boolean isPartial = isPartial();
         for (int rank = 0; rank < ring.size(); rank++) {
-            // A bypassed member sends probes unasked, once the sequencer's probes have told it of this ring.
+            // Only the sequencer asks a bypassed member for a reply. Once the bypassed member has learned of this ring
+            // from the sequencer's probes, it sends probes without being asked.
             boolean wantsReply = isRollCall
                     || (ring.isBypassed(rank)
                             ? ring.isSequencer()
                             : watched.get(rank) || status.isLeftOut(ring.id(rank)));
-            // A coordinator may be too busy to see a roll call in time.
+            // A coordinator replies to witnesses without being asked, because it may be too busy to process a roll call
+            // in time.
             boolean replies = owedReply.get(rank) || coordinates && reported[rank].length > 0;
             if ((isWitness || wantsReply || replies) && rank != ring.self() && !status.isGone(ring.id(rank))) {
                 Frame frame = ring.id().begin(context.newFrame(), MessageKind.PROBE);

@@ -21,8 +21,8 @@ public final class RingFactory implements ProtocolFactory {
     public static final String TYPE = "ring";
 
     /**
-     * Classes that a member may first need when another has died. Loading and verifying them only then would delay the
-     * survivors.
+     * The classes that a member may need for the first time when another member has died. They are loaded in advance,
+     * because loading and verifying them at that moment would delay the failover.
      */
     private static final List<Class<?>> PRELOADED_CLASSES = List.of(
             ViewChangeCoordinator.class,

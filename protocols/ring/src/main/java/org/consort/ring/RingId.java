@@ -5,11 +5,12 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * Identifies a ring. It is the header of every frame: {@code kind 1 | timeline 8 | view 8 | ring 8}.
+ * Identifies a ring. The ID is part of the header of every frame: {@code kind 1 | timeline 8 | view 8 | ring 8}, where
+ * the numbers are sizes in bytes.
  *
  * @param timeline the view's timeline
  * @param view the view's number
- * @param ring how many rings this view had before
+ * @param ring the number of earlier rings in the same view
  */
 record RingId(long timeline, long view, long ring) {
 
@@ -30,7 +31,10 @@ record RingId(long timeline, long view, long ring) {
         return frame.putByte(kind).putLong(timeline).putLong(view).putLong(ring);
     }
 
-    /** Unlike the generated {@code equals}, this needs no linking when it first runs. */
+    /**
+     * Returns true if the IDs are equal. Unlike the record's generated {@code equals}, this method needs no slow
+     * linking when it first runs.
+     */
     boolean isSame(RingId other) {
         return timeline == other.timeline && view == other.view && ring == other.ring;
     }

@@ -19,11 +19,12 @@ import org.consort.spi.protocol.VotingProtocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Orders blocks on a ring. Each block travels once around it, and the oldest member numbers the blocks. The numbers
- * travel around the ring too, which shows when all members have a block.
+ * The ring protocol, which establishes a total order of blocks by passing them from each member to its successor. Each
+ * block travels once around the ring, and the oldest member (the sequencer) assigns it a number in the total order. The
+ * numbers also travel around the ring, which shows when all members have a block.
  *
- * <p>The protocol is a sequence of {@link RingView}s, at least one for each view. A ring bypasses members that do not
- * answer. See {@code docs/internals/ring.md}.
+ * <p>The protocol runs as a sequence of {@link RingView}s, with at least one for each view. A ring bypasses members
+ * that do not respond. See {@code docs/internals/ring.md}.
  */
 final class RingProtocol implements VotingProtocol {
 
@@ -79,8 +80,9 @@ final class RingProtocol implements VotingProtocol {
     }
 
     /**
-     * A member on a very slow link would set the pace for all. A whole block makes it miss its response timeout, so the
-     * ring bypasses it.
+     * Returns true if the ring is so slow that this member should send blocks of the maximum size. A member on a very
+     * slow link would otherwise limit the throughput of the whole group. A maximum-size block makes that member miss
+     * its response timeout, so that the ring bypasses it.
      */
     private boolean isTooSlow() {
         return window.isSlowerThan(
@@ -102,8 +104,9 @@ final class RingProtocol implements VotingProtocol {
         RingView now = current();
         boolean isCurrent = of.isSame(now.topology().id());
         if (context.isOut()) {
-            // The last delivered entry may have taken this member into the next epoch. Then it is still running, and
-            // others may wait for its answer.
+            // Keep answering members that are still in this ring. The last delivered entry may have moved this member
+            // into the next epoch, in which case it is still running, and other members may be waiting for its
+            // response.
             if (isCurrent && now.view().contains(from)) {
                 now.answerStraggler(from, kind, in);
             }
@@ -257,7 +260,7 @@ final class RingProtocol implements VotingProtocol {
         return all.build();
     }
 
-    /** Called after every event: continues a view change, and enters the next view when it is decided. */
+    /** Advances a view change, and enters the next ring once it is decided. Called after every event. */
     private void advance(long nowNanos) {
         while (isRunning()) {
             RingView now = current();
@@ -316,15 +319,15 @@ final class RingProtocol implements VotingProtocol {
     }
 
     /**
-     * Leaves the group. If the others may be able to learn the decision only from this member, it first makes sure that
-     * they know it.
+     * Leaves the group after a decision that does not include this member. If the other members may be able to learn
+     * the decision only from this member, it first makes sure that they have received the decision.
      */
     private void sendGoodbye(RingView last, ViewProposal settled, long nowNanos) {
         if (status.isLeaving(self)) {
             leaving = new LeavingMember(last, settled, status, nowNanos);
         } else if (last.coordinator().hasSettled()) {
-            // From here on, this member does not act for the group any more: it must not admit joiners, or make another
-            // timeline give way to its own.
+            // Report a stall, so that this member no longer acts on behalf of the group. It must not admit joiners, or
+            // make the members of another timeline yield to its own timeline.
             context.stalled(LEFT_OUT);
             leaving = new LeavingMember(last, settled, status, nowNanos);
         } else {
@@ -345,8 +348,8 @@ final class RingProtocol implements VotingProtocol {
     }
 
     /**
-     * No member continues. Others that are leaving, or have just left, wait for a message that only this member can
-     * send.
+     * Leaves the group when no member continues. First notifies the members that are leaving or have just left, because
+     * they are waiting for a message that only this member can send.
      */
     private void leaveAsLast() {
         RingView now = current();

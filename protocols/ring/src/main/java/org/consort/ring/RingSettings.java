@@ -7,8 +7,8 @@ import org.consort.spi.Settings;
 /**
  * The settings of the ring protocol.
  *
- * @param resilience how many members besides the sequencer hold a block before it counts as stable; more than the group
- *     has means all
+ * @param resilience how many members besides the sequencer must hold a block before it counts as stable; a value above
+ *     the size of the group means all members
  * @param windowBytes how many bytes of its own blocks a member may have in flight
  * @param backlogBytes how many bytes a member keeps for bypassed members; 0 if no member is ever bypassed; negative if
  *     the memory budget decides
@@ -32,12 +32,18 @@ record RingSettings(int resilience, int windowBytes, long backlogBytes) {
                 settings.number("backlog.bytes", FROM_BUDGET, 0, MAX_BACKLOG_BYTES));
     }
 
-    /** The limit of the backlog, if the memory budget allows this much. */
+    /**
+     * Returns the maximum size of the backlog. This is the configured size if there is one, and otherwise the default
+     * size, capped by the memory budget.
+     */
     long backlogLimitBytes(long budgetBytes) {
         return backlogBytes == FROM_BUDGET ? Math.min(DEFAULT_BACKLOG_BYTES, budgetBytes) : backlogBytes;
     }
 
-    /** Refuses a resilience under which a view could be formed without any holder of a stable block. */
+    /**
+     * Throws an exception if the resilience is so low that a view could be formed without any member that holds some
+     * stable block.
+     */
     void checkSafeFor(View view) {
         if (!Quorum.isSafe(view.policy(), view.size(), resilience)) {
             throw new IllegalArgumentException("ring.resilience = " + resilience + " is unsafe for " + view.size()

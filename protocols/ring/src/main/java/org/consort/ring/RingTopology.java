@@ -6,21 +6,27 @@ import java.util.List;
 import org.consort.MemberId;
 import org.consort.View;
 
-/** The positions of a view's members in one ring. The ring follows the ranks, and skips the bypassed members. */
+/**
+ * The positions and roles of a view's members in one ring. The ring connects the members in the order of their ranks,
+ * and skips the bypassed members.
+ */
 final class RingTopology {
 
     /** Maximum number of members in a ring: a rank is sent as one byte. */
     static final int MEMBER_LIMIT = 255;
 
-    /** Up to this size, a member can handle a frame from each of the others in every period. */
+    /**
+     * The maximum size of a ring that counts as small. Up to this size, a member can process a frame from every other
+     * member in each monitoring period.
+     */
     static final int SMALL_SIZE = 8;
 
     private static final long RETRANSMIT_NANOS = 50_000_000L;
 
-    /** Complaints expire if they are repeated less often. */
+    /** The maximum retransmission interval. Complaints would expire if they were repeated less often. */
     private static final long MAX_RETRANSMIT_NANOS = 400_000_000L;
 
-    /** The neighbour of a member that has none. */
+    /** The placeholder rank for the successor and predecessor of a member that has no neighbours. */
     private static final int NOBODY = -1;
 
     private final View view;
@@ -82,8 +88,8 @@ final class RingTopology {
     }
 
     /**
-     * The interval at which the requests of a view change are repeated. It grows with the size, so the coordinator's
-     * load does not.
+     * Returns the interval at which the requests of a view change are repeated. The interval grows with the size of the
+     * view, so that the coordinator's load does not grow.
      */
     long retransmitNanos() {
         return Math.min(MAX_RETRANSMIT_NANOS, RETRANSMIT_NANOS * ((size() + SMALL_SIZE - 1) / SMALL_SIZE));
@@ -118,7 +124,7 @@ final class RingTopology {
         return view.members().get(rank).ordinal();
     }
 
-    /** False if this member is alone or bypassed. */
+    /** Returns true if this member has neighbours, which it does unless it is alone in the ring or is bypassed. */
     boolean hasNeighbours() {
         return successor != NOBODY;
     }
@@ -148,7 +154,10 @@ final class RingTopology {
         return ids;
     }
 
-    /** True if a member covers every stable block: it is in the ring, between the sequencer and the stabilizer. */
+    /**
+     * Returns true if the member with this rank is guaranteed to hold every stable block, because it is in the ring
+     * between the sequencer and the stabilizer.
+     */
     boolean coversStable(int rank) {
         return rank <= stabilizer && !bypassed.get(rank);
     }
@@ -157,19 +166,25 @@ final class RingTopology {
         return self == sequencer;
     }
 
-    /** True for the stabilizer, which declares blocks stable: the last of the members that must hold them. */
+    /**
+     * Returns true if this member is the stabilizer. The stabilizer is the last of the members that must hold a block,
+     * so it declares blocks stable.
+     */
     boolean isStabilizer() {
         return self == stabilizer;
     }
 
-    /** True for the last member of the ring, which is the first to know that the whole ring holds a block. */
+    /**
+     * Returns true if this member is the last member of the ring, which is the first to learn that the whole ring holds
+     * a block.
+     */
     boolean isLast() {
         return self == last;
     }
 
     /**
-     * How often this member's blocks, and then their numbers, go around the ring before it knows that all members hold
-     * them.
+     * Returns how many laps around the ring it takes, first for a block of this member and then for the block's number,
+     * until this member learns that all members hold the block.
      */
     int laps() {
         return isSequencer() || isLast() ? 1 : 2;

@@ -12,8 +12,9 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.GatedContext;
 
 /**
- * One ring at one member, from its installation to the decision on how it ends. A view has one ring, and another for
- * each bypass and return.
+ * The state of one ring at one member, from the ring's installation until the decision on how it ends. This class
+ * connects the parts of the protocol, and dispatches frames to them. A view starts with one ring, and gets a new ring
+ * each time a member is bypassed or returns.
  */
 final class RingView {
 
@@ -104,12 +105,15 @@ final class RingView {
         return collector;
     }
 
-    /** How this view ends, once that is decided and this member can carry it out. */
+    /**
+     * Returns the decision that ends this ring, once it has been made and this member has all the blocks that it needs
+     * to apply it.
+     */
     Optional<ViewProposal> settled() {
         return acceptor.settled();
     }
 
-    /** True if a member has said that the group is more than one view ahead. */
+    /** Returns true if another member has reported that the group is more than one view ahead of this member. */
     boolean isOutdated() {
         return outdated;
     }
@@ -126,7 +130,10 @@ final class RingView {
         return sender;
     }
 
-    /** True if all members are known to have entered this ring: they have covered a number, or sent a probe. */
+    /**
+     * Returns true if all members are known to have entered this ring, because a block has passed through all members
+     * of the ring, and each bypassed member has sent a probe.
+     */
     boolean allEntered() {
         return log.everywhere() > 0 && overdue.allEnteredRing();
     }
@@ -135,7 +142,7 @@ final class RingView {
         return bypass.isPossible() && !topology.hasBypassed();
     }
 
-    /** True if this member can take one more block of its own. */
+    /** Returns true if this member can accept one more block of its own. */
     boolean hasRoom(int windowBytes) {
         if (!topology.hasBypassed()) {
             return log.hasRoom(windowBytes);
@@ -144,7 +151,7 @@ final class RingView {
         return !topology.isSelfBypassed() && log.hasRoom((int) Math.max(0, Math.min(windowBytes, shareBytes)));
     }
 
-    /** Creates the next ring, as decided. */
+    /** Creates the next ring according to the decided proposal. */
     RingView next(ViewProposal settled, MemberId self) {
         boolean keepsView = settled.keeps(view());
         View next = keepsView ? view() : settled.nextView(view(), log.nextIndex());
@@ -158,13 +165,16 @@ final class RingView {
         return following;
     }
 
-    /** This ring has ended, and is kept until a bypassed member has passed it. */
+    /**
+     * Moves the blocks of this ended ring to the heap, so that the ring can be retained until the bypassed members have
+     * passed through it.
+     */
     void retainForBypassed() {
         keptBytes = log.moveToHeap() + (long) Backlog.ENTRY_BYTES * topology.size();
         shared.limit().changed(keptBytes);
     }
 
-    /** A member needs nothing more of this ring. */
+    /** Records that a member needs no more blocks from this ring's backlog. */
     void forget(MemberId member) {
         int rank = view().rankOf(member);
         if (rank >= 0) {
@@ -180,8 +190,9 @@ final class RingView {
     }
 
     /**
-     * Enters the ring with blocks that an earlier one left undelivered. Those with level {@code BEST_EFFORT} were
-     * delivered there on first receipt. Takes over the caller's references to the blocks.
+     * Enters this ring, and resubmits this member's blocks that an earlier ring did not deliver. The
+     * {@code BEST_EFFORT} blocks among them were already delivered in that ring on first receipt. Takes over the
+     * caller's references to the blocks.
      */
     void enter(List<Block> pending, long nowNanos) {
         tickNanos = nowNanos;
@@ -190,7 +201,8 @@ final class RingView {
             block.slab().release();
         }
         if (topology.hasBypassed() && !topology.isSelfBypassed()) {
-            // A new view has cleared the record. Nothing waits for it: bypassed members alone are no quorum anyway.
+            // Record the exclusion of the bypassed members again, because a new view has cleared the record. There is
+            // no need to wait until the record is stable, because bypassed members alone can't form a quorum.
             List<MemberId> bypassed = topology.ids(topology.bypassed());
             for (MemberId member : bypassed) {
                 status.leftOut(member);
@@ -213,7 +225,8 @@ final class RingView {
             successor.flush();
         }
         if (topology.hasNeighbours() && successor.isReady()) {
-            // A successor that is still in the previous view would drop them.
+            // Forward the answers to votes only when the successor is ready, because a successor that is still in the
+            // previous view would drop them.
             collector.flush();
         }
         reads.burstEnd(this, nowNanos);
@@ -253,7 +266,7 @@ final class RingView {
             case MessageKind.FETCH -> fetch(view().members().get(frame.from()).id(), frame.in());
             case MessageKind.FILL -> fill(frame, nowNanos);
             case MessageKind.QUERY -> {
-                // both are in this view: nobody is ahead
+                // Nothing to do: both members are in this ring, so there is no decision to report.
             }
             case MessageKind.READ -> reads.onQuery(this, frame);
             case MessageKind.RUNNING -> reads.running(this, frame);
@@ -265,7 +278,7 @@ final class RingView {
         }
     }
 
-    /** Answers a member that is still in this ring, which ended here. */
+    /** Responds to a member that is still in this ring, although the ring has ended at the local member. */
     void answerStraggler(MemberId from, int kind, ByteReader in) {
         int rank = view().rankOf(from);
         if (kind == MessageKind.PROBE && rank >= 0) {
@@ -283,7 +296,7 @@ final class RingView {
         }
     }
 
-    /** A frame has arrived from a node that is still in an earlier ring. */
+    /** Records that a frame has arrived from a member that is still in an earlier ring. */
     void onStragglerFrame(MemberId member) {
         int rank = view().rankOf(member);
         if (rank >= 0) {
@@ -291,7 +304,7 @@ final class RingView {
         }
     }
 
-    /** Another member is ahead. Asks it how the current view ended. */
+    /** Asks a member that is already in a later ring for the decision that ended this ring. */
     void fellBehind(MemberId ahead, long nowNanos) {
         if (nowNanos >= queryDueNanos) {
             queryDueNanos = nowNanos + TICK_NANOS;
@@ -299,7 +312,7 @@ final class RingView {
         }
     }
 
-    /** Does everything that is due. */
+    /** Runs all timers that are due, and starts or advances a view change if one is needed. */
     void drive(long nowNanos) {
         tickNanos = nowNanos + TICK_NANOS;
         if (!acceptor.isFrozen()) {
@@ -390,10 +403,11 @@ final class RingView {
         if (topology.isBypassed(rank)) {
             overdue.enteredRing(rank);
             backlog.confirm(rank, probe.delivered());
-            // Its lag is known best at this moment.
+            // Update the bypass decision now, because the probe has just reported exactly how far the member lags.
             bypass.update(monitor, backlog, nowNanos);
         } else if (!acceptor.isFrozen() && status.includes(topology.id(rank))) {
-            // Not while frozen: this member may just have agreed to leave it out again.
+            // The exclusion is not withdrawn while this member is frozen, because it may have just agreed to leave the
+            // other member out again.
             context.includes(topology.id(rank));
         }
     }
@@ -402,7 +416,8 @@ final class RingView {
         long first = in.getCounter();
         in.atEnd();
         in.check(topology.isBypassed(from), "a member of the ring asks for the backlog");
-        // A frozen member gets no watermarks, but all blocks before a proposal's cut are stable.
+        // A frozen member receives no watermarks, but it can still deliver the blocks before a proposal's cut, because
+        // they are all stable.
         log.deliverStable(acceptor.stableBeforeCut());
         if (backlog.has(first)) {
             sender.backlog(from, backlog, first, log.everywhere());
@@ -433,7 +448,8 @@ final class RingView {
     }
 
     private void reportStall(int candidate, long nowNanos) {
-        // A stranded member reports its own reason.
+        // A stranded member, which knows the decision but lacks some of its blocks, reports its own reason for the
+        // stall.
         if (!acceptor.isFrozen() || acceptor.isStranded()) {
             return;
         }
@@ -492,8 +508,8 @@ final class RingView {
         request.applyTo(status, view(), nowNanos);
         for (MemberStatus.Pair pair : request.complaints()) {
             if (view().rankOf(pair.reporter()) == frame.from() && topology.isBypassed(view().rankOf(pair.target()))) {
-                // There is no doubt which of the two must be excluded, and the sender's clients wait if its backlog is
-                // full.
+                // Suspect the bypassed member immediately. It is clear which of the two members must be excluded, and
+                // the sender's clients are blocked if the sender's backlog is full.
                 context.complain(
                         pair.target(),
                         "the ring bypasses it, and " + pair.reporter().name() + " suspects it");

@@ -1,11 +1,14 @@
 package org.consort.ring;
 
-/** A member that is still in a ring which others have left. */
+/** A helper for stragglers, which are members that are still in a ring that the other members have already left. */
 final class Straggler {
 
     private Straggler() {}
 
-    /** True for frames that expect an answer: their sender has to be told how the ring ended. */
+    /**
+     * Returns true if a frame of this type expects a response. A straggler that sends such a frame must be told how the
+     * ring ended.
+     */
     static boolean asks(int kind) {
         return switch (kind) {
             case MessageKind.FLUSH,

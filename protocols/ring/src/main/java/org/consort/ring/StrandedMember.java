@@ -4,10 +4,10 @@ import org.consort.View;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Handles a member that knows how its view ended but can't carry that out, since it lacks blocks that were delivered
- * there: the members that decided it took this one for dead. It waits for a member that has the blocks. Under
- * {@code last-survivor}, where a part of a view may always continue alone, it continues on its own once all others are
- * suspected or dead.
+ * Handles the case in which this member is stranded: it has learned the decision that ended its view, but lacks some of
+ * the blocks that it must deliver for that decision. This happens if the deciding members considered this member dead.
+ * The member waits for another member that has the blocks. Under {@code last-survivor}, where any part of a view may
+ * continue alone, the member continues on its own once all other members are suspected or dead.
  */
 final class StrandedMember {
 
@@ -26,7 +26,7 @@ final class StrandedMember {
         this.context = context;
     }
 
-    /** True if this member has given up the decision, and must end the view in another way. */
+    /** Returns true if this member has abandoned the decision, and must end the view with a new ballot of its own. */
     boolean isGivenUp(long nowNanos) {
         if (!acceptor.isStranded()) {
             sinceNanos = Long.MAX_VALUE;

@@ -3,8 +3,9 @@ package org.consort.ring;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * Asks the successor from where to send, and repeats that until it answers. Complains about a successor that does not
- * enter the view, or that answers but receives nothing else.
+ * Runs the handshake in which this member asks its successor from which blocks to resume sending, and repeats the
+ * request until the successor responds. Reports the successor to the host if it does not enter the view, or if it
+ * responds to the handshake but receives no data.
  */
 final class SuccessorHandshake {
 
@@ -12,14 +13,15 @@ final class SuccessorHandshake {
     static final long ENTRY_TIMEOUT_NANOS = 3_000_000_000L;
 
     /**
-     * For how long links to the successor must have been up without delivering anything. Some networks drop only large
-     * packets. The successor then answers on each new link, and is never silent, but no block gets through.
+     * How long links to the successor must have been up without transferring any block before this member complains.
+     * Some networks drop only large packets. The successor then responds on each new link, and so is never silent, but
+     * no block gets through.
      */
     private static final long NO_PROGRESS_TIMEOUT_NANOS = 1_000_000_000L;
 
     /**
-     * A complaint of the coordinator reaches it through another member, and both wait before they act. It must not
-     * lapse meanwhile.
+     * How long a complaint is repeated. A complaint about the coordinator reaches the coordinator through another
+     * member, and both wait for a timeout before they act, so the complaint must not expire in the meantime.
      */
     private static final long COMPLAINT_NANOS = 2 * MemberStatus.TIMEOUT_NANOS;
 
@@ -43,7 +45,7 @@ final class SuccessorHandshake {
         this.context = context;
     }
 
-    /** This member has entered the view. */
+    /** Starts the handshake when this member enters the ring. */
     void begin(long nowNanos) {
         waitingSinceNanos = nowNanos;
         if (ring.hasNeighbours()) {
@@ -51,7 +53,7 @@ final class SuccessorHandshake {
         }
     }
 
-    /** Asks again on a new link. */
+    /** Starts a new handshake, for example on a new link. */
     void sendHello(long nowNanos) {
         if (hasEntered) {
             waitingSinceNanos = nowNanos;
@@ -60,7 +62,7 @@ final class SuccessorHandshake {
         dueNanos = nowNanos + RETRANSMIT_NANOS;
     }
 
-    /** The link broke. */
+    /** Records that the link to the successor has broken. */
     void interrupted(long nowNanos) {
         if (successor.isReady() && resends) {
             noProgressNanos += nowNanos - answeredNanos;
@@ -68,7 +70,7 @@ final class SuccessorHandshake {
         successor.interrupted();
     }
 
-    /** The successor has reported which blocks it holds. */
+    /** Handles the successor's response, which reports the blocks that the successor holds. */
     void answered(long number, long[] seqs, long nowNanos) {
         SuccessorSender.Arrived arrived = successor.begin(number, seqs);
         resends = arrived != SuccessorSender.Arrived.ALL;
@@ -89,13 +91,14 @@ final class SuccessorHandshake {
                 "it answers, but receives no data; the network between the two may drop large packets (check the MTU)");
     }
 
-    /** Asks again when that is due. */
+    /** Repeats the handshake request and any complaint when they are due. */
     void tick(long nowNanos) {
         if (nowNanos < complainUntilNanos && nowNanos >= nextComplaintNanos) {
             reportStalledLinks(nowNanos);
         }
         if (successor.isReady()) {
-            // From here on, a missing answer is due to a broken link, whatever the reason for that is.
+            // The successor has entered the view, so from now on a missing response is attributed to a broken link,
+            // whatever its cause.
             hasEntered = true;
             waitingSinceNanos = nowNanos;
             return;

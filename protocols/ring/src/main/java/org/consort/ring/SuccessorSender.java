@@ -6,19 +6,24 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
 /**
- * Sends to the successor. It remembers how far the blocks of each origin and the order were sent, and sends what is
- * new, one origin after the other. After a broken link, it starts again from what the successor says it holds.
+ * Sends blocks, their order and the watermarks to this member's successor in the ring. It tracks how far the order and
+ * each origin's blocks have been sent, and sends new blocks round-robin by origin. After a broken link, it resumes from
+ * the blocks that the successor reports holding.
  */
 final class SuccessorSender {
 
-    /** Limit for the numbers in one frame. */
+    /** The maximum count of block numbers in one frame. */
     static final int NUMBERS_LIMIT = 1 << 16;
 
-    /** Sent instead of a session: the successor missed something, and wants to be asked again. */
+    /**
+     * The value that a READY message contains in place of a session number if the successor has detected a gap, and
+     * requests a new handshake.
+     */
     static final int LOST = -1;
 
     /**
-     * No more blocks are added to a frame of this size. The successor forwards none of them before all have arrived.
+     * The frame size at which no more blocks are added. Frames are kept small, because the successor can't forward any
+     * block of a frame until the whole frame has arrived.
      */
     private static final int FRAME_BYTES = 8 << 10;
 
@@ -47,12 +52,15 @@ final class SuccessorSender {
         nextSeq = new long[ring.size()];
     }
 
-    /** True if the successor is in the view and has said from where to send. */
+    /**
+     * Returns true if the successor has entered the view and has reported where sending should resume, or if there is
+     * no successor.
+     */
     boolean isReady() {
         return ready || !ring.hasNeighbours();
     }
 
-    /** Asks the successor from where to send, on a new link or again. */
+    /** Starts a new handshake session, which asks the successor where sending should resume. */
     void hello() {
         if (ring.hasNeighbours()) {
             ready = false;
@@ -68,8 +76,8 @@ final class SuccessorSender {
     }
 
     /**
-     * The link broke, so frames in flight may be lost. An answer that is still on its way back says what the successor
-     * held before that, and must be ignored.
+     * Stops sending because the link has broken, so that frames in flight may be lost. A handshake response that is
+     * still in transit describes what the successor held before the break, so a new session is started to ignore it.
      */
     void interrupted() {
         ready = false;
@@ -77,28 +85,32 @@ final class SuccessorSender {
     }
 
     /**
-     * True if an answer is expected, and does not belong to an earlier link.
+     * Returns true if a handshake response is expected, and this response does not belong to an earlier link.
      *
-     * @param answered session of the hello; 0 if the successor sends the answer unasked, when it enters the view
+     * @param answered the session of the HELLO message that is being answered; 0 if the successor sends the response
+     *     unsolicited when it enters the view
      */
     boolean awaits(int answered) {
         return !ready && (answered == session || answered == 0 && session <= 1);
     }
 
-    /** How much of what was sent on the last link has arrived. */
+    /** How much of the data that was sent on the previous link has arrived at the successor. */
     enum Arrived {
         ALL,
         SOME,
         NOTHING
     }
 
-    /** Continues from what the successor says it holds. */
+    /**
+     * Resumes sending after the block number and the blocks that the successor reports holding. Returns how much of the
+     * data on the previous link has arrived.
+     */
     Arrived begin(long number, long[] seqs) {
         long lost = 0;
         boolean more = false;
         for (int rank = 0; rank < seqs.length; rank++) {
             lost += Math.max(0, sentSeq[rank] - seqs[rank]);
-            // Its own blocks did not come over this link.
+            // The successor's own blocks do not count as progress, because they did not arrive over this link.
             more |= rank != ring.successor() && seqs[rank] > begunSeq[rank];
         }
         resentBlocks += lost;
@@ -122,7 +134,7 @@ final class SuccessorSender {
     /** Sends everything that is new, in as few frames as possible. */
     void flush() {
         while (ready && hasUnsent() && sendOne()) {
-            // until nothing is left, or the link is full
+            // The loop condition sends frames until nothing is left or the link is full.
         }
     }
 

@@ -9,15 +9,18 @@ import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Paxos acceptor of one member for the end of a view. It promises ballots, reports what the member holds, accepts a
- * proposal once it holds all blocks of it, and learns the decision. From the first promise on, the view is frozen at
- * this member.
+ * The Paxos acceptor of one member in the view change that ends a ring. It promises ballots, reports what the member
+ * holds, accepts a proposal once the member holds all of the proposal's blocks, and learns the decision. From the first
+ * promise on, the ring is frozen at this member, which means that it orders no more blocks.
  */
 final class ViewChangeAcceptor {
 
     private static final long NEXT_DONOR_NANOS = 20_000_000L;
 
-    /** Each request is answered with all missing blocks. On a slow link, more copies would only delay the first one. */
+    /**
+     * The pause after all members have been asked for the missing blocks. Each request is answered with all missing
+     * blocks, so on a slow link, further copies would only delay the first copy.
+     */
     private static final long FETCH_RETRY_NANOS = 1_000_000_000L;
 
     private final ViewLog log;
@@ -38,8 +41,8 @@ final class ViewChangeAcceptor {
     /**
      * A proposal that a coordinator asks this member to accept.
      *
-     * @param unawaited ranks whose acceptance the coordinator does not wait for, whether or not they are in the next
-     *     view
+     * @param unawaited the ranks of the members whose acceptance the coordinator does not wait for, whether or not they
+     *     are in the next view
      */
     record AcceptRequest(ViewProposal proposal, BitSet unawaited) {}
 
@@ -54,7 +57,10 @@ final class ViewChangeAcceptor {
         return promised;
     }
 
-    /** True once this member may neither send nor take data of this view any more. */
+    /**
+     * Returns true once this member has stopped ordering for a view change, so that it may neither send nor accept data
+     * frames of this ring.
+     */
     boolean isFrozen() {
         return !promised.isNone() || decided;
     }
@@ -64,8 +70,8 @@ final class ViewChangeAcceptor {
     }
 
     /**
-     * The blocks after the last delivered one. A member that accepted a proposal with a higher ballot knows what may
-     * have been decided.
+     * Returns the blocks after the last delivered block. Members are ranked by their accepted ballot, because a member
+     * that has accepted a proposal with a higher ballot holds the blocks that may have been decided.
      */
     UndeliveredTail salvage() {
         List<Long> standing = List.of(
@@ -79,7 +85,10 @@ final class ViewChangeAcceptor {
         return new UndeliveredTail(standing, entries);
     }
 
-    /** The decision for this view, once this member can carry it out. */
+    /**
+     * Returns the decision that ends this ring, once it is known and this member holds all the blocks that it has to
+     * deliver for it.
+     */
     Optional<ViewProposal> settled() {
         return decided && pending != null && (log.holds(pending) || !pending.contains(ring.id(ring.self())))
                 ? Optional.of(pending)
@@ -92,14 +101,14 @@ final class ViewChangeAcceptor {
     }
 
     /**
-     * The number before the cut that this member waits for, which every member of the ring covers; 0 if there is no
-     * cut.
+     * Returns the last block number before the cut of the pending proposal, or 0 if no proposal is pending. Every
+     * member of the ring holds all blocks up to that number.
      */
     long stableBeforeCut() {
         return pending == null ? 0 : pending.firstNumber() - 1;
     }
 
-    /** Drops the decision, since no member is left that holds the missing blocks. */
+    /** Discards the decision. Called when no member is left that holds the missing blocks. */
     void dropDecision() {
         decided = false;
         pending = null;
@@ -112,8 +121,8 @@ final class ViewChangeAcceptor {
         }
         promised = ballot;
         if (!decided && pendingBallot.compareTo(ballot) < 0) {
-            // Accepting it later, when its blocks arrive, would break the promise: the report to the new coordinator
-            // did not contain this proposal.
+            // Drop the pending proposal. Accepting it later, when its blocks arrive, would break the promise, because
+            // the report to the new coordinator did not contain this proposal.
             pending = null;
         }
         return true;
@@ -129,7 +138,10 @@ final class ViewChangeAcceptor {
         }
     }
 
-    /** @return true if this member accepted; then it has told the coordinator, unless it is the coordinator itself */
+    /**
+     * @return true if this member has accepted the proposal; in that case it has also notified the coordinator, unless
+     *     it is the coordinator itself
+     */
     boolean propose(int from, Ballot ballot, AcceptRequest asked, long nowNanos) {
         if (decided) {
             return false;
@@ -160,8 +172,8 @@ final class ViewChangeAcceptor {
     }
 
     /**
-     * Continues with a proposal that waits for blocks: accepts it when this member holds all of them, and fetches the
-     * missing ones when that is due.
+     * Advances the pending proposal. Accepts the proposal and returns true if this member holds all of its blocks.
+     * Otherwise fetches the missing blocks, if a request is due.
      */
     boolean proceed(long nowNanos) {
         ViewProposal proposal = pending;
@@ -193,13 +205,16 @@ final class ViewChangeAcceptor {
         }
     }
 
-    /** Starts over with the first donor: the proposal is new, or a link has lost requests or answers. */
+    /**
+     * Restarts the fetching of missing blocks with the first donor. Called when the proposal is new, or when a link may
+     * have lost requests or responses.
+     */
     void restartFetch() {
         fetchDueNanos = Long.MIN_VALUE;
         fetches = 0;
     }
 
-    /** Asks one member after the other, and pauses when all have been asked. */
+    /** Requests the missing blocks from one member after the other, and pauses when all members have been asked. */
     private void fetch(ViewProposal proposal, long nowNanos) {
         if (nowNanos < fetchDueNanos || !log.reaches(proposal)) {
             return;

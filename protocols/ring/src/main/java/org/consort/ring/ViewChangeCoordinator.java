@@ -15,12 +15,13 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates the end of one ring: flush, propose, install. Any member may do this; ballots keep two coordinators from
- * deciding different things (Lamport 1998). If a member reports an accepted proposal, the coordinator proposes that one
- * again and never replaces it.
+ * The Paxos proposer that coordinates the view change at the end of one ring, in the phases flush, propose and install.
+ * Any member may act as the coordinator; ballots prevent two coordinators from deciding different proposals (Lamport
+ * 1998). If a member reports an accepted proposal, the coordinator proposes that same proposal again, and never
+ * replaces it.
  *
- * <p>The code of this package that ends views uses no lambdas or streams. A member often runs it for the first time
- * right after a crash, and linking them then took longer than everything else that the survivors do.
+ * <p>The view change code in this package uses no lambdas or streams. A member often runs this code for the first time
+ * right after a crash, and linking the lambdas at that moment took longer than all the rest of the failover.
  */
 final class ViewChangeCoordinator {
 
@@ -35,7 +36,7 @@ final class ViewChangeCoordinator {
     private final int resilience;
     private final Map<Integer, FlushReport> reports = new HashMap<>();
     private final BitSet accepts = new BitSet();
-    /** The members whose answer is due, since {@link #beganNanos} at least. */
+    /** The members whose response has been outstanding since {@link #beganNanos} or earlier. */
     private BitSet awaited = new BitSet();
 
     private BitSet unawaitedAtProposal = new BitSet();
@@ -46,7 +47,7 @@ final class ViewChangeCoordinator {
     private boolean settled;
     private boolean lastLeaves;
     private boolean stalled;
-    /** Whether the members have to report again whom they hear. */
+    /** True if the flush must be repeated, so that the members report again which members they suspect. */
     private boolean needsNewReports;
 
     private long beganNanos;
@@ -73,19 +74,22 @@ final class ViewChangeCoordinator {
         return !ballot.isNone();
     }
 
-    /** True if only this member is left, and it wants to leave: there is no next view. */
+    /** Returns true if this member is the only remaining member and wants to leave, so that there is no next view. */
     boolean lastLeaves() {
         return lastLeaves;
     }
 
-    /** True if this member itself decided how the view ends: it may be the only one that knows. */
+    /**
+     * Returns true if this member has made the decision as the coordinator. It may then be the only member that knows
+     * the decision.
+     */
     boolean hasSettled() {
         return settled;
     }
 
     /**
-     * Rank of the member that should coordinate: the oldest one that stays in the ring. It is -1 if all members of the
-     * ring are gone.
+     * Returns the rank of the member that should coordinate, which is the oldest member that stays in the ring. Returns
+     * -1 if all members of the ring are suspected or dead.
      */
     int candidate() {
         BitSet passedOver = withBypassed(status.gone(ring.view()));
@@ -95,8 +99,8 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Reports that only bypassed members are left. They are no quorum, so they don't begin a ballot that would stop the
-     * ring if it runs.
+     * Reports a stall because only bypassed members are left. They can't form a quorum, so they do not start a ballot,
+     * which would stop the ring if it is in fact still running.
      */
     void stallWithoutRing(long nowNanos) {
         BitSet present = status.gone(ring.view());
@@ -115,7 +119,7 @@ final class ViewChangeCoordinator {
         return false;
     }
 
-    /** Starts a ballot that is higher than all seen. */
+    /** Starts a new ballot that is higher than every ballot that this member has seen. */
     void begin(Ballot seen, long nowNanos) {
         Ballot highest = seen.compareTo(acceptor.promised()) > 0 ? seen : acceptor.promised();
         ballot = new Ballot(highest.attempt() + 1, ring.ordinal(ring.self()));
@@ -128,7 +132,7 @@ final class ViewChangeCoordinator {
         step(nowNanos);
     }
 
-    /** Gives up if the other ballot is higher. */
+    /** Abandons this member's ballot if the other ballot is higher. */
     void yieldTo(Ballot other) {
         if (isActive() && other.compareTo(ballot) > 0) {
             ballot = Ballot.NONE;
@@ -167,7 +171,8 @@ final class ViewChangeCoordinator {
     }
 
     private void propose(long nowNanos) {
-        // Missing at first, and when it was dropped. Others are asked again.
+        // Add this member's own report, which is missing at first and after it has been dropped. Other members whose
+        // reports are missing get the flush again.
         if (!reports.containsKey(ring.self())) {
             reports.put(ring.self(), acceptor.report());
         }
@@ -176,7 +181,8 @@ final class ViewChangeCoordinator {
         }
         BitSet staying = reported();
         staying.andNot(unawaited(nowNanos));
-        // Suspected members do not count, even if they answer: the next view would have fewer copies of the state.
+        // Suspected members do not count towards the quorum, even if they respond, because the next view would have
+        // fewer copies of the state.
         boolean enoughStay = permits(staying);
         useReports(enoughStay, staying);
         Optional<ViewProposal> accepted = highestAccepted();
@@ -187,7 +193,8 @@ final class ViewChangeCoordinator {
         if (accepted.isEmpty() && othersMayReturn(staying, nowNanos)) {
             return;
         }
-        // The next view would soon be followed by a smaller one, without any of those that this one leaves out.
+        // Wait while a broken link between two remaining members is unresolved. The next view would otherwise soon be
+        // followed by a smaller view, which would also lack all members that this change leaves out.
         needsNewReports = accepted.isEmpty() && status.isUndecided(ring.view(), staying, nowNanos);
         if (needsNewReports) {
             return;
@@ -210,8 +217,9 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Whether to wait for others after too few members could be reached. If the first ones continued without them, the
-     * state would be at these few only, until the others had received it again.
+     * Returns true if the coordinator should wait for more members, because the group has only just recovered from a
+     * stall. If the first reachable members continued alone, only these few members would have the state until the
+     * other members had received it again.
      */
     private boolean othersMayReturn(BitSet staying, long nowNanos) {
         return status.mayReturn(nowNanos)
@@ -219,8 +227,8 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Members that want to leave have to wait for another view if the others do not outnumber the silent ones without
-     * them.
+     * Returns true if members that want to leave may leave with this view change. They have to wait for a later view
+     * if, without them, the responding members would not outnumber the silent members.
      */
     private boolean mayLeaveNow(BitSet answering) {
         int staying = 0;
@@ -238,8 +246,9 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Uses reports of members that are about to be excluded only if too few members stay. Then a proposal that was
-     * accepted before may already be decided, and has to be found. The dead are no donors of blocks.
+     * Discards the reports that must not be used. Reports of members that are about to be excluded are used only if too
+     * few members stay, because a previously accepted proposal may then already be decided, and has to be found.
+     * Reports of dead members are never used, because blocks can't be fetched from them.
      */
     private void useReports(boolean enoughStay, BitSet staying) {
         BitSet used = staying;
@@ -260,8 +269,8 @@ final class ViewChangeCoordinator {
 
     private void settle(ViewProposal proposed, long nowNanos) {
         if (!isWithin(unawaited(nowNanos), unawaitedAtProposal) || !isWithin(crashed(), crashedAtProposal)) {
-            // The blocks that only a dead member held are lost, even if it was suspected before: they can't be fetched
-            // from it any more.
+            // Start a new ballot if more members have failed. The blocks that only a dead member held can no longer be
+            // fetched, so this also applies if the dead member was already suspected at the time of the proposal.
             begin(ballot, nowNanos);
             return;
         }
@@ -298,8 +307,8 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Complains about members that do not answer. One that could not be reached until now has as much time as the
-     * others.
+     * Reports members that do not respond in time to the host. The timeout restarts when a previously unreachable
+     * member becomes awaited, so that it gets as much time as the other members.
      */
     private void complain(long nowNanos) {
         BitSet due = unawaited(nowNanos);
@@ -340,7 +349,8 @@ final class ViewChangeCoordinator {
         answering.andNot(unawaited(nowNanos));
         BitSet bypassed = bypassed(nowNanos);
         BitSet nextBypassed = new BitSet();
-        // Joiners would not know of the bypass, and the ring might be too short without the leavers.
+        // No member joins or leaves while a member is bypassed. Joiners would not learn of the bypass, and the ring
+        // might be too short without the leaving members.
         boolean mayLeave = bypassed.isEmpty() && mayLeaveNow(answering);
         for (int rank = 0; rank < view.size(); rank++) {
             MemberId id = ring.id(rank);
@@ -356,7 +366,8 @@ final class ViewChangeCoordinator {
     }
 
     private int addJoiners(List<Member> next, int firstOrdinal, long nowNanos) {
-        // At most as many newcomers as members that stay: else a few deaths could take all copies of the last entries.
+        // Admit at most as many joiners as there are remaining members. Otherwise a few crashes could destroy all
+        // copies of the latest entries.
         int limit = Math.min(RingTopology.MEMBER_LIMIT, 2 * next.size());
         int ordinal = firstOrdinal;
         for (Member joiner : status.joiners(ring.view(), nowNanos)) {
@@ -377,16 +388,17 @@ final class ViewChangeCoordinator {
     }
 
     /**
-     * Returns a proposal that was accepted before. It is unchanged, but gets a new timeline if the remaining members
-     * are too few to rule out that another part of this view decides something else on the old one.
+     * Returns a previously accepted proposal, so that it can be proposed again. The proposal is unchanged, except that
+     * it gets a new timeline if the remaining members are too few to rule out that another part of this view decides a
+     * different proposal on the old timeline.
      */
     private ViewProposal inTimeline(ViewProposal kept, long nowNanos) {
         return kept.timeline() == ring.view().timeline() ? kept.onTimeline(nextTimeline(nowNanos)) : kept;
     }
 
     /**
-     * The same timeline, unless another part of this view might continue too. Each ballot that leaves the timeline has
-     * a new timeline of its own.
+     * Returns the timeline of the next view. It is the current timeline, unless another part of this view might also
+     * continue. In that case, each ballot derives its own new timeline.
      */
     private long nextTimeline(long nowNanos) {
         View view = ring.view();
@@ -398,13 +410,16 @@ final class ViewChangeCoordinator {
                 : Timelines.sibling(view.timeline(), mix(mix(view.timeline() + 31 * view.number()) + own));
     }
 
-    /** Whether so many members can decide at most one proposal. If not, the decision must be on another timeline. */
+    /**
+     * Returns true if the present members are enough to ensure that at most one proposal is decided on this timeline.
+     * If they are not, the decision must start a new timeline.
+     */
     private boolean mayKeepTimeline(BitSet present) {
         View view = ring.view();
         return view.policy() != View.Policy.LAST_SURVIVOR || Quorum.isMajority(view, present, dead(present));
     }
 
-    /** Steele, Lea, Flood 2014: the finalizer of SplitMix64. */
+    /** Mixes the bits of a number with the finalizer of SplitMix64 (Steele, Lea, Flood 2014). */
     private static long mix(long seed) {
         long z = (seed ^ (seed >>> 30)) * 0xbf58476d1ce4e5b9L;
         z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
@@ -415,7 +430,11 @@ final class ViewChangeCoordinator {
         return Quorum.permits(ring, present, dead(present), resilience);
     }
 
-    /** A dead member that did not leave out one of the present members took part in no decision without them. */
+    /**
+     * Returns the dead members. A dead member counts as having died in contact if at least one present member has proof
+     * that the dead member never left it out, because the dead member then took part in no decision without all of the
+     * present members.
+     */
     private DeadRanks dead(BitSet present) {
         DeadRanks known = status.dead(ring.view());
         BitSet inContact = (BitSet) known.inContact().clone();
@@ -436,12 +455,15 @@ final class ViewChangeCoordinator {
         return ranks;
     }
 
-    /** The members that the next ring does without: they are excluded or bypassed. */
+    /**
+     * Returns the members that will not be in the next ring, because they are excluded or bypassed. The coordinator
+     * does not wait for them.
+     */
     private BitSet unawaited(long nowNanos) {
         return withBypassed(excluded(nowNanos));
     }
 
-    /** These members, and those that a ring without them would bypass. */
+    /** Returns the given members, together with the members that a ring without them would bypass. */
     private BitSet withBypassed(BitSet gone) {
         BitSet ranks = bypass.choose(gone);
         ranks.or(gone);
@@ -452,7 +474,7 @@ final class ViewChangeCoordinator {
         return bypass.choose(excluded(nowNanos));
     }
 
-    /** The members that are gone, or must be excluded because of a broken link. */
+    /** Returns the members that are suspected or dead, or must be excluded because of a broken link. */
     private BitSet excluded(long nowNanos) {
         BitSet ranks = new BitSet();
         for (int rank = 0; rank < ring.size(); rank++) {
@@ -519,7 +541,10 @@ final class ViewChangeCoordinator {
         context.stalled(why);
     }
 
-    /** The members that are missing, and have not died in contact: the dead ones, or those that may return. */
+    /**
+     * Returns the names of the missing members that have not died in contact. If {@code dead} is true, lists the
+     * crashed members; otherwise lists the members that may return.
+     */
     private String missing(BitSet present, boolean dead) {
         BitSet inContact = dead(present).inContact();
         return ring.view().members().stream()

@@ -11,7 +11,10 @@ import org.consort.spi.protocol.MemberCodec;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel;
 
-/** Sends the messages of a view change. A lost message is repeated by the member that needs the answer. */
+/**
+ * Encodes and sends the messages of a view change. This class does not retransmit: the member that needs a response
+ * repeats its request.
+ */
 final class ViewChangeSender {
 
     private final RingTopology ring;
@@ -31,7 +34,7 @@ final class ViewChangeSender {
             MemberId id = ring.id(rank);
             frame.putByte((status.isCrashed(id) ? 1 : 0) | (status.isLeaving(id) ? 2 : 0));
         }
-        // The ring does not depend on what a bypassed member hears.
+        // A bypassed member sends no complaints, because the ring does not depend on its links.
         writePairs(frame, ring.isSelfBypassed() ? List.of() : status.complaints(ring.id(ring.self()), nowNanos));
         MemberCodec.write(frame, status.joiners(view, nowNanos));
         send(to, frame);
@@ -86,11 +89,11 @@ final class ViewChangeSender {
     }
 
     /**
-     * Records which members a proposal leaves out, or does not wait for. This must be stable before any member learns
-     * that this one has accepted. If this one dies, those members then know that the others may have continued without
-     * them.
+     * Durably records which members a proposal leaves out, or does not wait for. The record must be stable before any
+     * other member learns that this member has accepted the proposal. If this member dies, the members that were left
+     * out can then find out that the group may have continued without them.
      *
-     * @return false if it is not stable yet
+     * @return false if the record is not stable yet
      */
     boolean leaveOut(ViewChangeAcceptor.AcceptRequest accepted, MemberStatus status) {
         List<MemberId> leftOut = new ArrayList<>();
@@ -106,7 +109,7 @@ final class ViewChangeSender {
         return leftOut.isEmpty() || context.recordExclusion(leftOut);
     }
 
-    /** Tells a leaving member that it may stop. */
+    /** Notifies a leaving member that it may stop. */
     void dismiss(MemberId leaver) {
         context.send(leaver, wire.begin(context.newFrame(), MessageKind.OUTDATED));
     }
@@ -156,7 +159,7 @@ final class ViewChangeSender {
         }
     }
 
-    /** Answers a bypassed member that asks for the blocks from this number on. */
+    /** Responds to a bypassed member with the blocks from the number {@code first} on. */
     void backlog(int to, Backlog backlog, long first, long everywhere) {
         Frame frame = wire.begin(context.newFrame(), MessageKind.BACKLOG);
         backlog.write(frame, first, to, everywhere);

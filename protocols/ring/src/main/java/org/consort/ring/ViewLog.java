@@ -8,12 +8,14 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * What one member holds of one ring: blocks, their numbers, and how far each is known, covered, stable and delivered.
+ * The log of one ring at one member. It holds the blocks and their numbers in the total order, tracks which numbers are
+ * known, covered, stable and delivered, and delivers the blocks.
  *
- * <p>There are three watermarks over the numbers. <i>covered</i>: number and block are held here. Since a member passes
- * on only covered numbers, they are held at all ranks from the sequencer to here. <i>stable</i>: covered at the
- * stabilizer, so the block survives and may be delivered. <i>everywhere</i>: covered at the last rank, so no member of
- * the ring needs the block from here any more. Bypassed members get it from the {@link Backlog}.
+ * <p>There are three watermarks over the block numbers. A number is <i>covered</i> if this member holds both the number
+ * and its block. A member forwards only covered numbers, so they are also held by all members from the sequencer to
+ * this member. A number is <i>stable</i> if it is covered at the stabilizer, so its block survives failures and may be
+ * delivered. A number is <i>everywhere</i> if it is covered at the last rank, so no member of the ring needs the block
+ * from this member any more. Bypassed members get the block from the {@link Backlog}.
  */
 final class ViewLog {
 
@@ -102,7 +104,10 @@ final class ViewLog {
         return false;
     }
 
-    /** True if the order of a proposal can follow what this member knows. Anything else is a bad frame. */
+    /**
+     * Returns true if the order in a proposal is consistent with what this member has received and delivered. A
+     * proposal that is not consistent is treated as a malformed frame.
+     */
     boolean fits(ViewProposal cut) {
         if (cut.firstNumber() < 1 || !reaches(cut) && !ring.isSelfBypassed()) {
             return false;
@@ -116,13 +121,16 @@ final class ViewLog {
         return true;
     }
 
-    /** True if this member knows the order before a cut. Only a bypassed member may not. */
+    /**
+     * Returns true if this member knows the whole order before the cut. Only a bypassed member can lack a part of it.
+     */
     boolean reaches(ViewProposal cut) {
         return cut.firstNumber() <= numbers.known() + 1;
     }
 
     /**
-     * True if this member can continue from what its successor holds: nothing that the successor lacks was released.
+     * Returns true if this member can resume sending from the given position of its successor, because it has not
+     * released anything that the successor lacks.
      */
     boolean canServe(long number, long[] held) {
         boolean can = ring.successorIsSequencer() || number >= numbers.forgotten();
@@ -152,9 +160,9 @@ final class ViewLog {
     }
 
     /**
-     * Takes over which blocks this member has received in the last ring, but which were not in its cut. Their origins
-     * send them first in this ring, and those of level {@code BEST_EFFORT} must not be delivered again. Only a member
-     * that was bypassed can have such blocks of others.
+     * Carries over from the previous ring which blocks this member had received there, but which were not in that
+     * ring's cut. Their origins resend these blocks first in this ring, and the {@code BEST_EFFORT} blocks among them
+     * must not be delivered again. Only a member that was bypassed can have such blocks from other members.
      */
     void follow(ViewLog last) {
         for (int origin = 0; origin < origins.length; origin++) {
@@ -164,15 +172,17 @@ final class ViewLog {
     }
 
     /**
-     * Adds one of this member's own blocks from an earlier view, which has delivered it if its level is
-     * {@code BEST_EFFORT}.
+     * Adds one of this member's own blocks from an earlier view. A {@code BEST_EFFORT} block was already delivered in
+     * that view, so it is not delivered again.
      */
     void resume(Block block) {
         append(ring.self(), block);
         seenSeq[ring.self()] = origins[ring.self()].held();
     }
 
-    /** Applies watermarks from the predecessor, then delivers and releases everything that is possible. */
+    /**
+     * Applies the watermarks from the predecessor, and then delivers and releases all blocks that the watermarks allow.
+     */
     void advance(long stableThere, long everywhereThere) {
         cover();
         stable = Math.max(stable, stableThere);
@@ -187,12 +197,15 @@ final class ViewLog {
         release();
     }
 
-    /** Delivers numbers that are known to be stable. Unlike {@link #advance}, this is safe at a frozen member. */
+    /**
+     * Delivers the blocks up to a number that is known to be stable. Unlike {@link #advance}, this method is safe while
+     * this member is frozen for a view change.
+     */
     void deliverStable(long number) {
         deliverTo(Math.min(number, covered));
     }
 
-    /** Replaces the order of this member by the one that the view change decided, and delivers all of it. */
+    /** Replaces this member's order with the order that the view change has decided, and delivers all of its blocks. */
     void finish(ViewProposal cut) {
         numbers.truncateTo(Math.max(cut.firstNumber() - 1, delivered));
         long number = cut.firstNumber();
@@ -222,7 +235,10 @@ final class ViewLog {
         return left;
     }
 
-    /** The blocks to deliver next: all that are covered, or all of a proposal that may have been decided instead. */
+    /**
+     * Returns the blocks that would be delivered next. These are all covered blocks or, if a proposal is given that may
+     * have been decided, all undelivered blocks of that proposal.
+     */
     List<Block> undelivered(Optional<ViewProposal> cut) {
         List<Block> blocks = new ArrayList<>();
         long[] seqs = deliveredSeq.clone();
@@ -262,7 +278,7 @@ final class ViewLog {
         backlog.clear();
     }
 
-    /** Whether this member holds every block that the order of a proposal needs. */
+    /** Returns true if this member holds every block in the order of a proposal. */
     boolean holds(ViewProposal cut) {
         long[] needed = cut.neededSeqs(ring.size());
         for (int origin = 0; origin < origins.length; origin++) {

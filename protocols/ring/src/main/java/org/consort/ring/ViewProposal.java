@@ -10,18 +10,19 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * A proposal for the end of a ring: the order to deliver before the next ring, and that ring. One proposal is decided
- * for a ring, no matter which member proposed it. If the members stay the same, so does the view.
+ * A Paxos proposal for the end of a ring. It consists of the blocks to deliver before the next ring (the cut), and the
+ * members of that next ring. Only one proposal is decided for each ring, no matter which member proposed it. If the
+ * members stay the same, the view does not change.
  *
- * @param timeline timeline of the next view
- * @param nextOrdinal next ordinal of the next view
- * @param members members of the next view
- * @param bypassed by rank in the next view: the members that the next ring bypasses
- * @param firstNumber the number at which {@code ranges} begin; all members of the ring know and hold everything before
- *     it
- * @param ranges the rest of the order of this view, to its end
- * @param baseSeqs by rank of the origin: the last block before {@code firstNumber}
- * @param donors by rank of the origin: rank of a member that holds its blocks up to the end
+ * @param timeline the timeline of the next view
+ * @param nextOrdinal the next ordinal of the next view
+ * @param members the members of the next view
+ * @param bypassed the members that the next ring bypasses, by their ranks in the next view
+ * @param firstNumber the block number at which {@code ranges} begin; all members of the ring hold all earlier blocks
+ *     and their order
+ * @param ranges the rest of the total order, up to the end of the ring
+ * @param baseSeqs for each origin's rank, the sequence number of its last block before {@code firstNumber}
+ * @param donors for each origin's rank, the rank of a member that holds all of that origin's blocks in the cut
  */
 record ViewProposal(
         long timeline,
@@ -33,7 +34,7 @@ record ViewProposal(
         long[] baseSeqs,
         int[] donors) {
 
-    /** By rank of the origin: the last block that this order delivers. */
+    /** Returns, for each origin's rank, the sequence number of its last block that this proposal delivers. */
     long[] neededSeqs(int size) {
         long[] needed = java.util.Arrays.copyOf(baseSeqs, size);
         for (NumberRange range : ranges) {
@@ -42,7 +43,10 @@ record ViewProposal(
         return needed;
     }
 
-    /** The same proposal with another donor: a member that accepted it holds all its blocks. */
+    /**
+     * Returns a copy of this proposal in which the given member is the donor of all blocks. A member that has accepted
+     * a proposal holds all of its blocks.
+     */
     ViewProposal from(int donor) {
         int[] all = new int[donors.length];
         java.util.Arrays.fill(all, donor);

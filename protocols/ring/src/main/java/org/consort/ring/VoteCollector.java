@@ -13,18 +13,18 @@ import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 
 /**
- * Collects the answers to a vote in one pass around the ring. The record of a vote starts at the sequencer. Each member
- * adds its answer and passes the record on, or keeps it for a while until it has an answer. At the last member the
- * record is complete. Equal answers are sent once.
+ * Collects the answers to a vote in one pass around the ring. A record of the answers starts at the sequencer. Each
+ * member adds its answer and forwards the record; if the member has no answer yet, it holds the record for a short
+ * time. The record is complete at the last member. Identical answers are sent only once.
  *
- * <p>Slow members delay a vote only briefly: a record is passed on without an answer that is not there in time. An
- * answer whose record does not arrive in time, or has passed already, is reported on its own.
+ * <p>Slow members delay a vote only briefly, because a record is forwarded without an answer that is not ready in time.
+ * If the record does not arrive in time, or has already passed, a member reports its answer separately.
  */
 final class VoteCollector {
 
     /**
-     * Maximum number of concurrent votes at one member. Beyond it, the oldest is forgotten, and the member that needs
-     * it asks again.
+     * The maximum number of concurrent votes at one member. Beyond this limit, the oldest vote is discarded, and a
+     * member that still needs it submits its answer again.
      */
     static final int LIMIT = 1024;
 
@@ -66,7 +66,7 @@ final class VoteCollector {
         }
     }
 
-    /** A record from the predecessor. */
+    /** Handles a record of answers from the predecessor. */
     void take(ByteReader in) {
         long voteId = in.getLong();
         Map<Integer, ByteBuffer> answers = read(in);
@@ -79,12 +79,15 @@ final class VoteCollector {
         }
     }
 
-    /** True while a record waits for an answer, or an answer for a record. */
+    /** Returns true while a record is waiting for this member's answer, or an answer is waiting for its record. */
     boolean isWaiting() {
         return !dueNanos.isEmpty();
     }
 
-    /** Passes on records, and reports answers, that have waited too long. */
+    /**
+     * Forwards the records that have waited too long for this member's answer, and reports the answers that have waited
+     * too long for their record.
+     */
     void tick(long nowNanos) {
         for (Map.Entry<Long, Long> entry : List.copyOf(dueNanos.entrySet())) {
             long voteId = entry.getKey();
@@ -102,12 +105,12 @@ final class VoteCollector {
         }
     }
 
-    /** There is a new link. What was sent over the old one may be lost, so it is sent again. */
+    /** Schedules the forwarded records to be sent again on a new link, because frames on the old link may be lost. */
     void retransmit() {
         unsent.putAll(passedOn);
     }
 
-    /** Sends what could not be sent before. */
+    /** Sends the records that have not been sent yet, as far as the link accepts them. */
     void flush() {
         while (!unsent.isEmpty()) {
             Map.Entry<Long, Map<Integer, ByteBuffer>> oldest =

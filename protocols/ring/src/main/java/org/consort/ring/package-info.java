@@ -1,5 +1,6 @@
 /**
- * Ring broadcast: a pipelined, numbered ring in which each payload crosses each link once, with agreed views.
+ * The ring protocol: total order broadcast on a pipelined ring with a sequencer, in which each payload crosses each
+ * link once. The members agree on views with Paxos.
  *
  * <p>Read {@link org.consort.ring.RingProtocol} first, and {@code docs/internals/ring.md} for the design. Everything
  * runs on the group's thread.

@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** The ring is saturated here: in each period, it delivers as much as it is allowed to. */
+/**
+ * Tests the limit on the backlog that a ring keeps for bypassed members. The simulated ring is saturated: in each
+ * period, it delivers as many bytes as the limit allows.
+ */
 class BacklogLimitTest {
 
     private static final int WINDOW_BYTES = 1 << 20;
@@ -51,7 +54,10 @@ class BacklogLimitTest {
         }
     }
 
-    /** Returns what the ring has delivered. */
+    /**
+     * Simulates one period in which the bypassed member confirms the given number of bytes. Returns the number of bytes
+     * that the ring delivered.
+     */
     private long period(long confirmedBytes) {
         nowMillis += PERIOD_MILLIS;
         if (confirmedBytes > 0) {

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members are suspected only after 30 s here, so all progress before that is due to bypassing. */
+/**
+ * Tests how a ring bypasses unresponsive members. In these tests a member is suspected only after 30 s, so any progress
+ * before that is due to bypassing.
+ */
 class BypassTest {
 
     private static final TestedProtocol RING = new TestedProtocol(new RingFactory(), new ByContact(), 100_000);
@@ -95,7 +98,7 @@ class BypassTest {
     @Test
     void a_bypassed_member_does_not_continue_alone() {
         ProtocolSim sim = bypassing("c", idle(3), 500);
-        // It has entered the ring that bypasses it, but stays outside.
+        // Member c has learned of the ring that bypasses it, but the cut link keeps c from returning to the ring.
         sim.inject(new Fault.Cut("a", "c", 2_000));
         run(sim, 1_000);
         sim.inject(new Fault.Cut("b", "c", 1_000));
@@ -138,7 +141,10 @@ class BypassTest {
         passes(sim);
     }
 
-    /** It is never suspected and never falls behind, but its own clients, joins and leaves would wait forever. */
+    /**
+     * Such a member is never suspected and never falls far behind. If it stayed bypassed, its own clients, and all
+     * joins and leaves, would wait forever.
+     */
     @ParameterizedTest
     @ValueSource(longs = {100, 200})
     void a_member_that_is_always_late_does_not_stay_bypassed(long lateMillis) {
@@ -235,7 +241,10 @@ class BypassTest {
         return sim;
     }
 
-    /** A frame of the view's second ring. */
+    /**
+     * Returns a forged CATCH_UP frame with the given fields, addressed to the view's second ring (the ring that is
+     * formed by the first bypass).
+     */
     private static ByteBuffer catchUp(ProtocolSim sim, long... fields) {
         Frame frame = RingId.firstOf(sim.view("a").orElseThrow()).next().begin(new Frame(), MessageKind.CATCH_UP);
         Arrays.stream(fields).forEach(frame::putLong);

@@ -15,14 +15,18 @@ import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 
-/** Whether a death counts: schedules in which the dead members had continued without the remaining ones. */
+/**
+ * Tests when a member's death may reduce the required quorum. In these scenarios, the members that die had already
+ * continued without the survivors, so the survivors must not continue.
+ */
 class ContactTest {
 
     private static final long LONG = 3_000;
 
     /**
-     * Of five members, a, b and c continue; d does not learn of it, e does. Then a and b die, and c is alone in the
-     * later view. What e knows must keep d, the older, from continuing with it.
+     * Of five members, a, b and c form a new view. Member e learns of that, but d does not. Then a and b die, and c is
+     * alone in the later view. The information that e has must prevent the older member d from continuing together with
+     * e.
      */
     @Test
     void survivors_do_not_continue_if_any_of_them_knows_that_the_dead_had_excluded_it() {
@@ -49,8 +53,9 @@ class ContactTest {
     }
 
     /**
-     * The view that admits d contains c too, but is decided without c, which was lost meanwhile: a kept proposal is
-     * never changed. Then a and b die. For c, neither may count as a member that was in contact.
+     * The view that admits d also contains c. But c becomes unreachable, and the view is decided without c's vote,
+     * because an accepted proposal is never changed. Then a and b die. Member c must not treat either of them as having
+     * died in contact with c.
      */
     @Test
     void member_that_a_view_was_decided_without_does_not_continue_even_if_the_view_contains_it() {
@@ -92,8 +97,8 @@ class ContactTest {
     }
 
     /**
-     * Found by the simulator (bare, seed 1838543083728185): b's own message was lost on a cut link, and its death
-     * counted.
+     * A regression test for a bug that the protocol simulator found (seed 1838543083728185): b's own message was lost
+     * on a cut link, so b's death wrongly reduced the quorum of the member that b had excluded.
      */
     @Test
     void a_member_that_was_left_out_does_not_continue_when_the_others_have_died() {

@@ -18,7 +18,7 @@ import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.transport.Channel;
 import org.junit.jupiter.api.Test;
 
-/** All members leave at once. */
+/** Tests a group in which all members leave at the same time. */
 class DissolutionTest {
 
     private static final long STEP_NANOS = 10_000_000L;

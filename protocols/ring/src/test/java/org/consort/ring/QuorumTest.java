@@ -63,8 +63,8 @@ class QuorumTest {
     }
 
     /**
-     * Later, more members may be dead, above all those of the first part. But they died out of contact with the
-     * remaining ones.
+     * Asserts that no set of members disjoint from {@code first} can form a quorum later. More members may have died by
+     * then, especially members of {@code first}, but those died out of contact with the remaining members.
      */
     private static void assertNoOtherQuorum(View view, int first, int deadFirst) {
         int all = (1 << view.size()) - 1;
@@ -146,7 +146,7 @@ class QuorumTest {
         assertEquals(2, Quorum.effectiveResilience(3, ALL));
     }
 
-    /** The next smaller subset of a set of bits; -1 after the empty one. */
+    /** Returns the next smaller subset of the bit mask {@code of}, or -1 if {@code subset} is empty. */
     private static int below(int subset, int of) {
         return subset == 0 ? -1 : (subset - 1) & of;
     }

@@ -13,7 +13,10 @@ class RingContractTest extends ProtocolContract {
         return new RingFactory();
     }
 
-    /** Windows of all sizes, and a resilience below all under a policy that never waits for holders. */
+    /**
+     * Returns a random window size. Under the last-survivor policy, which never waits for the members that have a copy
+     * of a block, it sometimes also returns a resilience below "all".
+     */
     @Override
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         String window = String.valueOf(random.between(4_096, 1 << 20));

@@ -13,23 +13,26 @@ import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 
-/** Records the kinds of the frames that were sent, and why the protocol stalls. */
+/**
+ * A protocol context for tests. It records the kinds of the sent frames and the reason for which the protocol is
+ * stalled.
+ */
 class SentFrames implements VotingContext, BypassContext {
 
     final List<Integer> kinds = new ArrayList<>();
     String stalled = "";
 
-    /** An empty log that acts through this context. */
+    /** Creates an empty log that uses this context. */
     ViewLog log(RingTopology ring) {
         return new ViewLog(ring, 2, new BacklogLimit(new RingSettings(RingSettings.ALL, 1 << 20, 0), () -> 0), this);
     }
 
-    /** An acceptor with an empty log that acts through this context. */
+    /** Creates an acceptor that has an empty log and uses this context. */
     ViewChangeAcceptor acceptor(RingTopology ring, MemberStatus status) {
         return new ViewChangeAcceptor(log(ring), new ViewChangeSender(ring, this), status);
     }
 
-    /** A coordinator that acts through this context. */
+    /** Creates a coordinator that uses this context. */
     ViewChangeCoordinator coordinator(
             ViewChangeAcceptor acceptor, RingTopology ring, MemberStatus status, int resilience) {
         BypassPolicy bypass = new BypassPolicy(ring, new RingSettings(resilience, 1 << 20, 1 << 26), status);

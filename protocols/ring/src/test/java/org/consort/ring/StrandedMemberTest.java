@@ -47,7 +47,10 @@ class StrandedMemberTest {
         return RingTopology.of(new View(1, 1, 1, policy, List.of(), 2, List.of(A, B)), B.id(), 1);
     }
 
-    /** B knows that the view ends with a block of A, and does not hold it. */
+    /**
+     * Returns B's acceptor in the stranded state: B has learned that the view ends with a block from A, but does not
+     * have that block.
+     */
     private ViewChangeAcceptor stranded(RingTopology ring) {
         ViewChangeAcceptor acceptor = new ViewChangeAcceptor(sent.log(ring), new ViewChangeSender(ring, sent), status);
         acceptor.decide(

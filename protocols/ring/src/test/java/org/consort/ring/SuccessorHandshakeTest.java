@@ -40,9 +40,9 @@ class SuccessorHandshakeTest {
     }
 
     /**
-     * Found with Aeron, whose links take tens of milliseconds to connect. A member whose transport was updated long
-     * after it had entered the view had its successor excluded: the successor counted as "not entered the view" because
-     * it did not answer within the first 50 ms.
+     * A regression test for a bug found with Aeron, whose links take tens of milliseconds to connect. When a member's
+     * transport was updated long after the view had started, the member got its successor excluded. The successor was
+     * treated as "not entered the view" because it did not answer within the first 50 ms.
      */
     @Test
     void successor_gets_the_full_timeout_on_a_new_link_even_in_an_old_view() {
@@ -67,8 +67,8 @@ class SuccessorHandshakeTest {
     }
 
     /**
-     * Sends a block over a link that breaks at this time. On the next one, the successor says how many blocks of this
-     * member it has. It always has more of its own.
+     * Sends a block over a link that breaks at {@code untilMillis}. On the next link, the successor reports that it has
+     * {@code held} blocks from this member. The number of the successor's own blocks always increases.
      */
     private void link(long untilMillis, long held) {
         log.take(0, new Block(0, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.allocate(8)), 0, 8));
@@ -79,8 +79,8 @@ class SuccessorHandshakeTest {
     }
 
     /**
-     * Found with a router that dropped only large packets. The successor answered on each new link, and the group
-     * ordered nothing.
+     * A regression test for a bug found with a router that dropped only large packets. The successor answered the
+     * handshake on each new link, but the group ordered nothing.
      */
     @Test
     void member_complains_about_a_successor_that_answers_handshakes_but_receives_no_blocks() {

@@ -29,9 +29,9 @@ class SuccessorSenderTest {
     }
 
     /**
-     * Found by the simulator (bare rings, seed 1838540826502759): the answer said what the successor held before the
-     * link broke. The successor had received more since. That was released here as held everywhere, and the sender
-     * tried to send it.
+     * A regression test for a bug that the protocol simulator found (seed 1838540826502759). A stale reply reported
+     * what the successor had before the link broke, but the successor had received more blocks since. The sender had
+     * already released those blocks because all members had them, and then tried to send them again.
      */
     @Test
     void sender_ignores_a_stale_reply_from_a_link_that_has_broken() {

@@ -26,7 +26,10 @@ class ViewChangeAcceptorTest {
     private final ViewChangeAcceptor acceptor =
             new ViewChangeAcceptor(log, new ViewChangeSender(ring, sent), new MemberStatus());
 
-    /** Found in a run of complete nodes (consistency, seed 962): two coordinators decided different views. */
+    /**
+     * A regression test for a bug found in a simulation of complete nodes (consistency, seed 962): two coordinators
+     * decided different views.
+     */
     @Test
     void proposal_waiting_for_blocks_is_no_longer_accepted_after_a_higher_ballot_is_promised() {
         acceptor.propose(0, LOW, oneBlockOf(0), 1);

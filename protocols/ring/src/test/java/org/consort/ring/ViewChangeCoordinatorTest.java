@@ -38,8 +38,8 @@ class ViewChangeCoordinatorTest {
     }
 
     /**
-     * Found by the simulator (complete nodes, seed 2816): the other members, a majority too, had decided another view
-     * on that timeline.
+     * A regression test for a bug that the simulator found (complete nodes, seed 2816): the other members, which were
+     * also a majority, had decided a different view on the same timeline.
      */
     @Test
     void under_last_survivor_a_minority_that_decides_an_accepted_proposal_starts_a_new_timeline() {
@@ -52,7 +52,10 @@ class ViewChangeCoordinatorTest {
         assertNotEquals(7, settled.timeline());
     }
 
-    /** Found by the simulator (bare, seed 1838543083718728): it never stopped asking the dead member for blocks. */
+    /**
+     * A regression test for a bug that the protocol simulator found (seed 1838543083718728): the coordinator never
+     * stopped asking the dead member for its blocks.
+     */
     @Test
     void view_change_drops_the_blocks_of_a_leaving_member_that_crashes_after_its_report() {
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), 2, MEMBERS.subList(0, 2));
@@ -70,7 +73,10 @@ class ViewChangeCoordinatorTest {
         assertEquals(List.of(MEMBERS.get(0)), one.settled().orElseThrow().members());
     }
 
-    /** Else a healed partition would leave the state with a few members, while the others discard theirs to rejoin. */
+    /**
+     * Otherwise, after a partition heals, a few members could form a view and keep the state, while all other members
+     * discard their state to rejoin.
+     */
     @Test
     void suspected_members_that_reply_do_not_count_towards_the_quorum_of_a_view_that_omits_them() {
         View view = new View(7, 1, 1, View.Policy.MAJORITY, List.of(), 4, MEMBERS.subList(0, 4));

@@ -19,7 +19,10 @@ class VoteCollectorTest {
 
     private final Set<String> asked = new HashSet<>();
 
-    /** The predecessor enters the view first. Its record must not reach the successor in the previous view. */
+    /**
+     * The predecessor enters the new view first. Its vote record must not reach the successor while the successor is
+     * still in the previous view.
+     */
     @Test
     void vote_record_is_held_back_until_the_successor_has_entered_the_view() {
         Schedule silent = Schedule.quiet(1, 3).load(new Schedule.Load(0, 0, 100, 1));

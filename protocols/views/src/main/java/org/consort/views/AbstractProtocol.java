@@ -18,14 +18,14 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.transport.Channel.Offer;
 
 /**
- * A protocol that leaves only the order within one view to its subclass. It handles view changes, flow control, slabs,
- * log indexes, the retransmission timer and the end of the epoch.
+ * A base class for custom protocols, whose subclasses only have to order the blocks within one view. This class handles
+ * view changes, flow control, slabs, log indexes, the retransmission timer and the end of the epoch.
  *
- * <p>The subclass takes this member's blocks from {@link #sendOwnBlocks}, and gets them into the {@link #log} of every
- * member. It must guarantee that:
+ * <p>The subclass takes this member's blocks from {@link #sendOwnBlocks}, and replicates them to the {@link #log} of
+ * every member. It must guarantee that:
  *
  * <ul>
- *   <li>a number stands for the same block in all logs;
+ *   <li>each block number refers to the same block in all logs;
  *   <li>each origin's blocks are numbered once, in the order of their {@link BlockCopy#originSequence};
  *   <li>a block is {@linkplain ViewLog#markStable marked stable} only when every member of the view holds it.
  * </ul>
@@ -34,9 +34,9 @@ import org.consort.spi.transport.Channel.Offer;
  * other method may change the log. The members that continue deliver the longest of their logs. The next view starts
  * with empty logs, and with the blocks that were not delivered.
  *
- * <p>The view changes when any member suspects another one, so the subclass may use the links between all members. If
- * one member decides the order, override {@link #leader} to name it, and add it to the {@link #statistics} as
- * {@code TYPE.leader}.
+ * <p>The view changes when any member suspects another member, so the subclass may use the links between all members.
+ * If one member decides the order, override {@link #leader} to return that member, and add the member to the
+ * {@link #statistics} as {@code TYPE.leader}.
  *
  * <p>All methods run on the group's thread, and must be deterministic, as {@link Protocol} describes. Nothing is stored
  * on disk, so such a protocol can't run a durable group.
@@ -65,10 +65,12 @@ public abstract class AbstractProtocol implements Protocol {
      * Creates a protocol that has not started.
      *
      * @param type the factory's type, with which the names of the statistics begin
-     * @param windowBytes no more blocks are accepted while this member's undelivered ones have this size
+     * @param windowBytes the send window; no more blocks are accepted while this member's undelivered blocks total at
+     *     least this many bytes
      * @throws IllegalArgumentException if the window is not positive
      */
-    @SuppressWarnings("this-escape") // Neither the agreement nor the log calls back before start().
+    // Passing 'this' is safe, because neither the agreement nor the log calls back before start().
+    @SuppressWarnings("this-escape")
     protected AbstractProtocol(String type, MemberId self, ProtocolContext context, long windowBytes) {
         if (windowBytes < 1) {
             throw new IllegalArgumentException("the window must be at least 1 byte, not " + windowBytes);
@@ -81,16 +83,19 @@ public abstract class AbstractProtocol implements Protocol {
         this.log = new ViewLog(this.context, this::deliverBlock);
     }
 
-    // What a subclass implements.
+    // Methods that a subclass implements.
 
-    /** Forgets all state of the previous view. Called at the start of each {@link #view}, including the first. */
+    /**
+     * Resets all state that belongs to the previous view. Called at the start of each {@link #view}, including the
+     * first.
+     */
     protected abstract void beginView();
 
     /**
-     * Handles a frame that another member has sent in the current view. Read it to its end before you act on it.
+     * Handles a frame that another member has sent in the current view. Decode the whole frame before you act on it.
      *
-     * @param in what the sender has added to {@link #newFrame}; valid only during this call
-     * @throws org.consort.spi.MalformedException if the frame is invalid; nothing may have changed then
+     * @param in the bytes that the sender has appended to {@link #newFrame}; valid only during this call
+     * @throws org.consort.spi.MalformedException if the frame is invalid; the protocol's state must then be unchanged
      */
     protected abstract void receive(MemberId from, ByteReader in);
 
@@ -100,22 +105,25 @@ public abstract class AbstractProtocol implements Protocol {
     protected abstract void sendPending();
 
     /**
-     * Arranges for {@link #sendPending} to repeat whatever this peer may have missed. Called when the link to it is
-     * new, and every 100 ms while blocks wait and none becomes stable: a member that has not entered the view yet drops
-     * its frames.
+     * Arranges for {@link #sendPending} to retransmit everything that this peer may have missed. Called when the link
+     * to the peer is new, and every 100 ms while blocks are waiting and none becomes stable. The periodic call is
+     * needed because a member that has not entered the view yet drops that view's frames.
      */
     protected abstract void resendTo(MemberId peer);
 
     /**
-     * Whether a block waits for this peer's acknowledgement. After 1.5 s without progress, the protocol
+     * Returns true if a block is waiting for this peer's acknowledgement. After 1.5 s without progress, the protocol
      * {@linkplain ProtocolContext#complain complains} about such peers.
      */
     protected abstract boolean isWaitingFor(MemberId peer);
 
-    /** Called once when the delay of {@link #setTimer} has passed. {@link #sendPending} follows. Does nothing here. */
+    /**
+     * Called once when the delay of {@link #setTimer} has passed. {@link #sendPending} follows. The default
+     * implementation does nothing.
+     */
     protected void timerExpired() {}
 
-    // What a subclass uses.
+    // Methods that a subclass calls.
 
     /** This member. */
     protected final MemberId self() {
@@ -135,7 +143,10 @@ public abstract class AbstractProtocol implements Protocol {
                 .toList();
     }
 
-    /** The {@link BlockCopy#origin} of a member's blocks. The member must be in the current view. */
+    /**
+     * Returns a member's ordinal, which is the {@link BlockCopy#origin} of its blocks. The member must be in the
+     * current view.
+     */
     protected final int ordinalOf(MemberId member) {
         return view().members().get(view().rankOf(member)).ordinal();
     }
@@ -167,7 +178,7 @@ public abstract class AbstractProtocol implements Protocol {
         own.send(sender);
     }
 
-    /** Whether {@link #sendOwnBlocks} has a block to pass to its sender. */
+    /** Returns true if {@link #sendOwnBlocks} has a block to pass to its sender. */
     protected final boolean hasUnsentBlocks() {
         return own.hasUnsent();
     }
@@ -178,10 +189,10 @@ public abstract class AbstractProtocol implements Protocol {
     }
 
     /**
-     * Arranges a call of {@link #timerExpired}, and cancels the call that was arranged before. A view change cancels
-     * the call too, so set the timer again in {@link #beginView}.
+     * Schedules a call of {@link #timerExpired}, and cancels any previously scheduled call. A view change cancels the
+     * call too, so set the timer again in {@link #beginView}.
      *
-     * @param delayNanos from now; {@link Long#MAX_VALUE} only cancels
+     * @param delayNanos the delay from now; {@link Long#MAX_VALUE} cancels the timer without scheduling a new call
      * @throws IllegalArgumentException if the delay is not positive
      */
     protected final void setTimer(long delayNanos) {
@@ -192,7 +203,7 @@ public abstract class AbstractProtocol implements Protocol {
         timerAtNanos = delayNanos == Long.MAX_VALUE || atNanos < callNanos ? Long.MAX_VALUE : atNanos;
     }
 
-    // What the host calls.
+    // Methods that the host calls.
 
     @Override
     public final void start(EpochStart start, long nowNanos) {
@@ -306,7 +317,10 @@ public abstract class AbstractProtocol implements Protocol {
         own.handOver().forEach(block -> block.slab().release());
     }
 
-    /** Returns a new, sorted map, to which a subclass may add. */
+    /**
+     * Returns the statistics of the log and of the view agreement. A subclass may override this method to add its own
+     * values.
+     */
     @Override
     public Statistics statistics() {
         Statistics.Builder statistics = Statistics.builder();
@@ -342,7 +356,8 @@ public abstract class AbstractProtocol implements Protocol {
         long first = nextIndex;
         nextIndex += block.indexes();
         if (context.isOver()) {
-            // All members drop a block after the end of the epoch. Its origin keeps it for stop().
+            // All members drop a block that is ordered after the end of the epoch. The block's origin keeps it, and
+            // returns it from stop().
             return;
         }
         boolean isOwn = block.origin() == ordinalOf(self);
@@ -354,7 +369,7 @@ public abstract class AbstractProtocol implements Protocol {
         }
     }
 
-    /** Ends a view with the longest log. */
+    /** Connects the log to the view agreement. A view ends with the longest log among the continuing members. */
     private final class LogOrdering implements BlockOrdering {
 
         @Override

@@ -4,7 +4,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * The Paxos ballot number of an attempt to end a view. The higher attempt wins, then the younger member.
+ * The Paxos ballot number of an attempt to end a view. Ballots are ordered by attempt and then by rank, so the younger
+ * member wins a tie.
  *
  * @param attempt from 1; 0 for none
  * @param rank rank of the member that coordinates it
@@ -27,7 +28,7 @@ record Ballot(long attempt, int rank) implements Comparable<Ballot> {
         return new Ballot(in.getCounter(), in.getOrdinal());
     }
 
-    /** Reads the ballot of the member with this rank, at the end of a frame. */
+    /** Reads a ballot that is the last field of a frame, and checks that it belongs to the member with this rank. */
     static Ballot readLast(ByteReader in, int rank) {
         Ballot ballot = read(in);
         in.atEnd();

@@ -10,7 +10,7 @@ import org.consort.spi.protocol.Block;
 /** An immutable copy of a {@link Block} on the heap. A protocol can keep it without retaining or releasing anything. */
 public final class BlockCopy {
 
-    /** What {@link #write} adds to the block's bytes. */
+    /** The size of the header that {@link #write} puts before the block's bytes. */
     static final int HEADER_BYTES = 21;
 
     private final int origin;
@@ -53,7 +53,10 @@ public final class BlockCopy {
         return origin;
     }
 
-    /** The position among its origin's blocks in the current view, from 1. Use it to detect duplicates and gaps. */
+    /**
+     * Returns the block's position among its origin's blocks in the current view, starting at 1. Use it to detect
+     * duplicates and gaps.
+     */
     public long originSequence() {
         return originSequence;
     }
@@ -72,7 +75,10 @@ public final class BlockCopy {
         return level;
     }
 
-    /** The number of log indexes that the block takes: only atomic blocks are entries of the log. */
+    /**
+     * Returns the number of log indexes that the block occupies. It is 0 unless the block is atomic, because only
+     * atomic blocks are entries of the log.
+     */
     int indexes() {
         return level == Delivery.ATOMIC ? entries : 0;
     }

@@ -4,14 +4,16 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * The part of a protocol that orders blocks within one view, as {@link ViewAgreement} needs it to end the view.
+ * The part of a protocol that orders blocks within one view. {@link ViewAgreement} calls this interface to end the
+ * view.
  *
  * <p>One rule makes the agreement safe: <b>a member delivers a block only after every member of the view has
- * acknowledged that it holds it</b>. So the holdings of the members that continue contain everything that any member
- * has delivered.
+ * acknowledged that it holds the block</b>. So the holdings of the members that continue contain everything that any
+ * member has delivered.
  *
- * <p>Holdings are what a member holds of the current view and has not delivered, as bytes that only the protocol
- * understands. They are sent in frames, so their size is limited: {@link #HOLDINGS_LIMIT_BYTES}.
+ * <p>A member's <em>holdings</em> are the blocks of the current view that it holds but has not delivered, encoded as
+ * bytes that only the protocol interprets. They are sent in frames, so their size is limited:
+ * {@link #HOLDINGS_LIMIT_BYTES}.
  */
 public interface BlockOrdering {
 
@@ -21,8 +23,8 @@ public interface BlockOrdering {
     int HOLDINGS_LIMIT_BYTES = 3 << 18;
 
     /**
-     * Stops ordering and returns what this member holds. From now on nothing is numbered, acknowledged or delivered,
-     * until {@link #begin}. May be called again, and then returns the same.
+     * Stops ordering, and returns this member's holdings. From now on, no block is numbered, acknowledged or delivered
+     * until {@link #begin} is called. This method may be called again, and then returns the same holdings.
      */
     byte[] freeze();
 
@@ -34,8 +36,8 @@ public interface BlockOrdering {
     void check(byte[] holdings);
 
     /**
-     * Merges the holdings of the members that continue, all checked before, into what is delivered before the next
-     * view. The result contains everything that any of these members may have delivered.
+     * Merges the holdings of the continuing members into the blocks that are delivered before the next view. All
+     * holdings have already been checked. The result contains everything that any of these members may have delivered.
      */
     byte[] merge(List<byte[]> holdings);
 
@@ -46,11 +48,14 @@ public interface BlockOrdering {
     void deliver(byte[] merged);
 
     /**
-     * Starts the next view, which is installed and contains this member. Its own blocks that were not delivered are
+     * Starts the next view, which has been installed and contains this member. This member's undelivered blocks are
      * submitted again.
      */
     void begin(View view, long nowNanos);
 
-    /** True while blocks of this member are not delivered yet: it does not leave before they are. */
+    /**
+     * Returns true while this member has blocks of its own that are not delivered yet. The member does not leave until
+     * they are delivered.
+     */
     boolean hasUndelivered();
 }

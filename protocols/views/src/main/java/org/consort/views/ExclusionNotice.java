@@ -7,9 +7,10 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Before a member that is not in the next view stops, tells the remaining members how the view ended. Its messages may
- * be lost when its links close, and the remaining members can't tell its departure from a partition. So it waits until
- * each of them has shown that it knows the next view, is dead, or could not be reached for a while.
+ * Notifies the remaining members of the decision that ended the view, before a member that is not in the next view
+ * stops. The departing member's messages may be lost when its links close, and the remaining members can't distinguish
+ * its departure from a partition. So the departing member waits until each remaining member has shown that it has the
+ * next view, is dead, or has been unreachable for a while.
  */
 final class ExclusionNotice {
 
@@ -29,7 +30,7 @@ final class ExclusionNotice {
         next.view().members().stream().map(Member::id).filter(view::contains).forEach(awaited::add);
     }
 
-    /** A member has announced its current view. */
+    /** Records a member's current view. A member that is already in a later view no longer needs to be notified. */
     void onViewAnnounced(MemberId peer, long number) {
         if (number > view.number()) {
             awaited.remove(peer);

@@ -16,15 +16,16 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.Timelines;
 
-/** The answers that a coordinator has collected for one ballot. */
+/** The state of a coordinator for one Paxos ballot: the flush reports and the acceptances that it has collected. */
 final class FlushRound {
 
     /**
      * A member's answer to a flush.
      *
-     * @param accepted the last ballot in which it accepted a proposal
+     * @param accepted the last ballot in which the member accepted a proposal
      * @param proposal the proposal that it accepted
-     * @param holdings what it holds; empty if it accepted a proposal, which is then proposed again unchanged
+     * @param holdings the member's undelivered blocks; empty if the member has accepted a proposal, which is then
+     *     proposed again unchanged
      */
     record Report(Ballot accepted, Optional<ViewProposal> proposal, byte[] holdings) {
 
@@ -56,7 +57,8 @@ final class FlushRound {
     FlushRound(MemberId self, Ballot ballot, Set<MemberId> asked) {
         this.self = self;
         this.ballot = ballot;
-        // In a fixed order. The order of Set.copyOf differs from one JVM to the next.
+        // Use a sorted set to keep the protocol deterministic. The iteration order of Set.copyOf differs from one JVM
+        // to the next.
         this.asked = Collections.unmodifiableSet(new TreeSet<>(asked));
     }
 
@@ -68,7 +70,7 @@ final class FlushRound {
         return asked;
     }
 
-    /** Returns true if this was the last missing report. */
+    /** Records a member's report. Returns true if this was the last missing report. */
     boolean reported(MemberId from, Report report) {
         if (proposed || !asked.contains(from)) {
             return false;
@@ -78,17 +80,17 @@ final class FlushRound {
         return proposed;
     }
 
-    /** Returns true if this was the last missing acceptance. */
+    /** Records a member's acceptance. Returns true if this was the last missing acceptance. */
     boolean accepted(MemberId from) {
         return proposed && asked.contains(from) && acceptors.add(from) && acceptors.size() == asked.size();
     }
 
     /**
-     * Makes the proposal from all reports. A proposal that any member has accepted is kept unchanged, since it may be
+     * Builds the proposal from all reports. A proposal that any member has accepted is kept unchanged, since it may be
      * decided already. Under the last-survivor policy, only a majority stays on the timeline, so at most one proposal
      * is decided on each timeline.
      *
-     * @param silent how many members were not asked and may be alive
+     * @param silent the number of members that were not asked to take part, but may be alive
      */
     ViewProposal compose(View view, BlockOrdering ordering, JoinsAndLeaves joinsAndLeaves, int silent) {
         ViewProposal next = reports.values().stream()
@@ -120,8 +122,8 @@ final class FlushRound {
     }
 
     /**
-     * Returns a new timeline that no other coordinator chooses: it depends on the old timeline, the ballot and its
-     * coordinator.
+     * Returns a new timeline ID that no other coordinator chooses, because it is derived from the old timeline, the
+     * ballot and the ballot's coordinator.
      */
     private long branch(long timeline) {
         long mixed = timeline * 0x9E3779B97F4A7C15L + ballot.attempt();

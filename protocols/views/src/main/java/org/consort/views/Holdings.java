@@ -7,10 +7,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * The blocks of a view that a member has and has not delivered.
+ * The blocks of a view that a member holds but has not delivered.
  *
- * @param after number of blocks of the view before the first of these
- * @param index the log's next index after the blocks before these
+ * @param after the number of the view's blocks that precede the first of these blocks
+ * @param index the log index at which the first of these blocks begins
  */
 record Holdings(long after, long index, List<BlockCopy> blocks) {
 
@@ -28,8 +28,9 @@ record Holdings(long after, long index, List<BlockCopy> blocks) {
     }
 
     /**
-     * Merges the holdings of several members. Each member has the first blocks of one sequence, so the longest holdings
-     * contain all others. Blocks that one member has delivered, and does not report any more, are held by all.
+     * Merges the holdings of several members by choosing the longest. Each member holds a prefix of the same sequence,
+     * so the longest holdings contain all others. Blocks that one member has delivered, and no longer reports, are held
+     * by all members.
      */
     static Holdings longest(List<Holdings> all) {
         Holdings best = all.get(0);

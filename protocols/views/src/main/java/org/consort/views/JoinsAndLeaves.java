@@ -14,8 +14,8 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * The processes that want to join and the members that want to leave. A request to join is valid for one view only: the
- * host repeats it.
+ * Tracks the processes that want to join and the members that want to leave. A request to join is valid for one view
+ * only, because the host repeats the request.
  */
 final class JoinsAndLeaves {
 
@@ -48,17 +48,20 @@ final class JoinsAndLeaves {
     }
 
     /**
-     * Writes what the coordinator needs to know.
+     * Writes the pending joins and this member's leave request into a request for the coordinator.
      *
-     * @param leaves whether the sender wants to leave
-     * @param attempt the ballot for which the sender is frozen; 0 for none
+     * @param leaves true if the sender wants to leave
+     * @param attempt the attempt of the ballot for which the sender is frozen; 0 if it is not frozen
      */
     void write(Frame frame, boolean leaves, long attempt) {
         frame.putByte(leaves ? 1 : 0).putLong(attempt);
         MemberCodec.write(frame, List.copyOf(joiners.values()));
     }
 
-    /** Adds what another member has sent. Returns its attempt. */
+    /**
+     * Reads another member's request, and adds its joins and its leave request. Returns the attempt of the ballot for
+     * which that member is frozen.
+     */
     long read(MemberId from, ByteReader in, View view) {
         boolean leaves = in.getFlag();
         long attempt = in.getCounter();
@@ -72,10 +75,11 @@ final class JoinsAndLeaves {
     }
 
     /**
-     * The members of the next view: those that took part in the ballot, without the leaving ones, then at most as many
-     * joiners, each with the next ordinal. With more joiners, a few deaths could take all copies of the last entries.
-     * The coordinator stays if no other member of the last view does, since joiners alone know nothing of that view.
-     * Members that want to leave wait for another view if the others would not outnumber the silent ones.
+     * Returns the members of the next view. These are the members that took part in the ballot and are not leaving,
+     * followed by at most the same number of joiners, each with the next ordinal. With more joiners, a few crashes
+     * could destroy all copies of the latest entries. The coordinator stays if no other member of the last view stays,
+     * because joiners alone have none of that view's state. Members that want to leave wait for a later view if,
+     * without them, the remaining members would not outnumber the silent members.
      */
     List<Member> next(View view, Set<MemberId> asked, MemberId coordinator, int silent) {
         long staying = asked.stream().filter(id -> !leavers.contains(id)).count();

@@ -3,26 +3,30 @@ package org.consort.views;
 import java.util.Optional;
 
 /**
- * The kind of a frame: its first byte. The codes start at 0x60, since corrupt frames often begin with small numbers.
+ * The message types of the view agreement. The type is the first byte of a frame. The codes start at 0x60, because
+ * corrupt frames often begin with small numbers.
  */
 enum MessageKind {
     /** A frame of the {@link BlockOrdering}. */
     ORDERING(0x60),
     /**
-     * To the coordinator: whom this member suspects, who wants to join or leave, or that this member is frozen and
-     * nobody leads a view change.
+     * To the coordinator: requests a view change. It lists the sender's suspects and the pending joins and leaves, or
+     * reports that the sender is frozen by a ballot that no member is coordinating any more.
      */
     REQUEST(0x61),
-    /** From the coordinator: freeze, and report what you hold. */
+    /** From the coordinator: asks the receiver to stop ordering (freeze), and to report the blocks that it holds. */
     FLUSH(0x62),
     REPORT(0x63),
     PROPOSE(0x64),
     ACCEPT(0x65),
-    /** How the view of the receiver ended. */
+    /** Announces the decided proposal that ended the receiver's view. */
     INSTALL(0x66),
-    /** Announces the sender's view in its header. */
+    /** Announces the sender's current view, which is given in the frame's header. */
     ANNOUNCE(0x67),
-    /** The receiver is excluded, and no member keeps what it would have to deliver. */
+    /**
+     * Notifies the receiver that it is excluded, because it is so far behind that the blocks that it would have to
+     * deliver are no longer kept.
+     */
     OUTDATED(0x68);
 
     private static final MessageKind[] ALL = values();

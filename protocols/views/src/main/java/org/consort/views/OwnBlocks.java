@@ -35,7 +35,7 @@ final class OwnBlocks {
         return blocks.size();
     }
 
-    /** Begins a new view: the remaining blocks get new numbers. */
+    /** Restarts the sequence numbers for a new view, so that the remaining blocks are renumbered and sent again. */
     void renumber() {
         delivered = 0;
         sent = 0;
@@ -55,12 +55,12 @@ final class OwnBlocks {
         }
     }
 
-    /** Sends all blocks again. */
+    /** Marks all undelivered blocks as unsent, so that they are sent again. */
     void resend() {
         sent = delivered;
     }
 
-    /** The oldest block was delivered. */
+    /** Removes and releases the oldest block, which has been delivered. */
     void delivered() {
         Block block = blocks.remove();
         bytes -= block.length();
@@ -68,7 +68,7 @@ final class OwnBlocks {
         block.slab().release();
     }
 
-    /** Returns all blocks and forgets them. The caller has to release the slab of each. */
+    /** Removes and returns all blocks. The caller has to release the slab of each block. */
     List<Block> handOver() {
         List<Block> rest = List.copyOf(blocks);
         blocks.clear();

@@ -11,15 +11,15 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.GatedContext;
 
 /**
- * Remembers how the last views ended, and tells members that are still in one of them. Members that are further behind
- * are excluded.
+ * Retains the decisions that ended the last few views, and sends them to members that are still in one of those views.
+ * Members that are further behind are excluded.
  */
 final class PastViews {
 
     private static final int KEPT = 4;
     /**
-     * Minimum time between two answers to a member. A proposal can be large, and every late frame of an old view asks
-     * for it.
+     * The minimum time between two responses to the same member. A proposal can be large, and without this limit every
+     * late frame of an old view would trigger a response.
      */
     private static final long ANSWER_NANOS = 30_000_000;
 
@@ -41,7 +41,7 @@ final class PastViews {
         enter(first);
     }
 
-    /** This member has entered another view. */
+    /** Records that this member has entered a new view. */
     void enter(View next) {
         current = Optional.of(next);
         answeredAt.clear();
@@ -51,7 +51,7 @@ final class PastViews {
         return current.orElseThrow();
     }
 
-    /** A view has ended with this proposal. */
+    /** Records the decided proposal with which a view has ended. */
     void ended(View view, ViewProposal next) {
         endings.add(new Ending(view.timeline(), view.number(), next));
         if (endings.size() > KEPT) {
@@ -76,7 +76,9 @@ final class PastViews {
         context.send(to, FrameHeader.of(MessageKind.ANNOUNCE, current).write(context.newFrame()));
     }
 
-    /** Answers a frame of another view: either its sender is behind, or this member is. */
+    /**
+     * Responds to a frame that belongs to another view, which means that either its sender or this member is behind.
+     */
     void answer(MemberId from, FrameHeader header, ByteReader in, long now) {
         View current = view();
         if (header.kind() == MessageKind.OUTDATED) {

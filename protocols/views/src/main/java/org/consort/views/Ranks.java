@@ -8,7 +8,7 @@ import org.consort.View;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
-/** Some members of a view in a frame: their number, then the rank of each. */
+/** Encodes and decodes a subset of a view's members, as a count that is followed by the rank of each member. */
 final class Ranks {
 
     private Ranks() {}

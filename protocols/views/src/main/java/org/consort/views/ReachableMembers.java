@@ -9,25 +9,31 @@ import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
 
-/** The members that this member considers reachable, and whether they are a quorum to end a view. */
+/**
+ * Tracks which members this member considers reachable, and decides whether a set of members is a quorum for ending a
+ * view.
+ */
 final class ReachableMembers {
 
     private final Set<MemberId> suspects = new HashSet<>();
     private final Set<MemberId> dead = new HashSet<>();
-    /** Dead members that took part in no decision without this one. */
+    /** The dead members that are known to have taken part in no decision that left out the local member. */
     private final Set<MemberId> inContact = new HashSet<>();
 
-    /** Returns true if the status has changed. */
+    /** Marks a peer as suspected or no longer suspected. Returns true if its status has changed. */
     boolean suspect(MemberId peer, boolean suspected) {
         return suspected ? suspects.add(peer) : suspects.remove(peer);
     }
 
-    /** Returns true if the status has changed. */
+    /** Marks a peer as dead. Returns true if its status has changed. */
     boolean crashed(MemberId peer) {
         return dead.add(peer);
     }
 
-    /** Returns true if the status has changed. */
+    /**
+     * Records that a dead peer took part in no decision that left out the local member. Returns true if its status has
+     * changed.
+     */
     boolean diedInContact(MemberId peer) {
         return dead.contains(peer) && inContact.add(peer);
     }
@@ -36,7 +42,10 @@ final class ReachableMembers {
         return inContact.contains(peer);
     }
 
-    /** Forgets members that are not in the view: an identity is never used again. */
+    /**
+     * Discards the status of members that are not in the new view. This is safe because a member ID is never used
+     * again.
+     */
     void enter(View view) {
         suspects.removeIf(peer -> !view.contains(peer));
         dead.removeIf(peer -> !view.contains(peer));
@@ -71,8 +80,9 @@ final class ReachableMembers {
     }
 
     /**
-     * The reachable members without one end of each broken link; empty if they are not a quorum. A single suspect is
-     * left out. A reporter with several suspects is left out itself, since that keeps more members.
+     * Returns the reachable members without one end of each broken link, or empty if they are not a quorum. If the
+     * reporter suspects a single member, that member is left out. If the reporter suspects several members, the
+     * reporter itself is left out, because that keeps more members.
      */
     Optional<Set<MemberId>> withoutBrokenLinks(View view, MemberId reporter, Set<MemberId> itsSuspects) {
         Set<MemberId> withoutSuspects = reachable(view);
@@ -85,7 +95,7 @@ final class ReachableMembers {
         return choices.stream().filter(members -> isQuorum(view, members)).findFirst();
     }
 
-    /** How many other members may be alive. */
+    /** Returns the number of the view's members that are not in the given set and are not proven dead. */
     int silentBeside(View view, Set<MemberId> members) {
         return (int) view.members().stream()
                 .filter(member -> !members.contains(member.id()) && !dead.contains(member.id()))
@@ -103,9 +113,10 @@ final class ReachableMembers {
     }
 
     /**
-     * Whether these members may end the view. Under the majority policy, that takes a majority of the view, or all
-     * living members if proven deaths leave fewer. Fewer than all living members would be unsafe: of five, three may
-     * have formed a view, two of those died, and the third may be the one that is not asked.
+     * Returns true if the given members may end the view. Under the majority policy, this requires a majority of the
+     * view, or all live members if proven deaths leave fewer than a majority. Fewer than all live members would be
+     * unsafe. For example, three of five members may have formed a view, two of those three may have died, and the
+     * third may be the member that is not asked.
      */
     boolean isQuorum(View view, Set<MemberId> members) {
         return switch (view.policy()) {
@@ -125,7 +136,10 @@ final class ReachableMembers {
         };
     }
 
-    /** Whether the members out of contact, dead or alive, could have been a majority without these. */
+    /**
+     * Returns true if the members that are out of contact, whether dead or alive, could have formed a majority without
+     * the given members.
+     */
     private boolean othersMayHaveQuorum(View view, Set<MemberId> members) {
         long together = view.members().stream()
                 .filter(member -> inContact.contains(member.id()) && !members.contains(member.id()))

@@ -11,8 +11,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.protocol.GatedContext;
 
 /**
- * Agrees on the next view and on the delivery cut before it, for a protocol that orders blocks in views and follows the
- * rule of {@link BlockOrdering}. It handles members that crash, stall, are wrongly suspected, join or leave.
+ * Runs the agreement on the next view and on the delivery cut, which is the set of blocks that are delivered before
+ * that view. It serves a protocol that orders blocks in views and follows the rule of {@link BlockOrdering}. It handles
+ * members that crash, stall, are wrongly suspected, join or leave.
  *
  * <p>Each instance of a protocol has one agreement and forwards these calls to it: {@link #start}, {@link #suspect},
  * {@link #crashed}, {@link #diedInContact}, {@link #admit}, {@link #leave}, {@link #onDeadline}, {@link #flush}. All
@@ -20,21 +21,21 @@ import org.consort.spi.protocol.GatedContext;
  * {@link #take} returns.
  *
  * <p>The oldest reachable member is the coordinator. It flushes the view: all reachable members freeze and report what
- * they hold. Then it proposes the delivery cut and the next view, or repeats a proposal that one of them had accepted
- * before. When all have accepted, the next view is decided. This is single-decree Paxos (Lamport 1998) in each view,
- * with the quorums of the policy. A ballot takes two round trips. When a member is lost, the coordinator starts again
- * with a higher ballot.
+ * they hold. Then it proposes the delivery cut and the next view, or repeats a proposal that one of these members had
+ * accepted before. When all of them have accepted, the next view is decided. This is single-decree Paxos (Lamport 1998)
+ * in each view, with the quorums of the policy. A ballot takes two round trips. When a member is lost, the coordinator
+ * starts again with a higher ballot.
  *
- * <p>Every member's suspicions count. A member whose suspicions last reports them to its coordinator. If the
- * coordinator reaches all members, a link between two other members is broken, and the coordinator proposes a view
- * without one end of the link.
+ * <p>Every member's suspicions count. A member whose suspicions persist reports them to its coordinator. If the
+ * coordinator itself can reach all members, then a link between two other members must be broken, and the coordinator
+ * proposes a view without one end of the link.
  */
 public final class ViewAgreement {
 
     private static final long RETRY_NANOS = 150_000_000;
     /**
-     * Additional wait per rank. Younger members wait longer, so that two concurrent coordinators do not keep outbidding
-     * each other.
+     * The additional retry delay per rank. Younger members wait longer, so that two concurrent coordinators do not keep
+     * preempting each other's ballots.
      */
     private static final long RANK_NANOS = 40_000_000;
 
@@ -67,8 +68,8 @@ public final class ViewAgreement {
     private record Proposed(MemberId from, Ballot ballot, ViewProposal next, Set<MemberId> asked) {}
 
     /**
-     * Creates an agreement that has not started. The gate belongs to the protocol. While the gate is shut, the
-     * agreement still helps other members, but delivers nothing.
+     * Creates an agreement that has not started. The gated context belongs to the protocol. Once that context is shut,
+     * the agreement still responds to other members, but delivers nothing.
      */
     public ViewAgreement(MemberId self, GatedContext context, BlockOrdering ordering) {
         this.self = self;
@@ -89,7 +90,7 @@ public final class ViewAgreement {
         return installed.orElseThrow();
     }
 
-    /** True during a view change: then nothing is numbered, acknowledged or delivered. */
+    /** Returns true during a view change, when no block is numbered, acknowledged or delivered. */
     public boolean isFrozen() {
         return frozen || notice.isPresent() || context.isOut();
     }
@@ -100,10 +101,11 @@ public final class ViewAgreement {
     }
 
     /**
-     * Handles a received frame. If it is a frame of the ordering in the current view, returns the rest of it.
+     * Handles a received frame. If the frame is meant for the block ordering and belongs to the current view, returns a
+     * reader for the rest of the frame.
      *
-     * @param in at the beginning of the frame
-     * @throws org.consort.spi.MalformedException if it is malformed; nothing has changed then
+     * @param in a reader that is positioned at the beginning of the frame
+     * @throws org.consort.spi.MalformedException if the frame is malformed; the state is then unchanged
      */
     public Optional<ByteReader> take(MemberId from, ByteReader in, long nowNanos) {
         FrameHeader header = FrameHeader.read(in);
@@ -154,7 +156,7 @@ public final class ViewAgreement {
         return next;
     }
 
-    /** The failure detector suspects a member, or no longer does. */
+    /** Reports that the failure detector has started or stopped suspecting a member. */
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
         if (reachable.suspect(peer, suspected) && view().contains(peer)) {
             suspectsChangedAt = nowNanos;
@@ -162,7 +164,7 @@ public final class ViewAgreement {
         }
     }
 
-    /** A member is proven dead. */
+    /** Reports that a member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
         if (reachable.crashed(peer) && view().contains(peer)) {
             suspectsChangedAt = nowNanos;
@@ -170,28 +172,28 @@ public final class ViewAgreement {
         }
     }
 
-    /** A dead member has taken part in no decision without this one. */
+    /** Reports that a dead member took part in no decision that left out the local member. */
     public void diedInContact(MemberId peer, long nowNanos) {
         if (reachable.diedInContact(peer) && view().contains(peer)) {
             reconsider(true, nowNanos);
         }
     }
 
-    /** A process asks to join. */
+    /** Reports that a process has asked to join. */
     public void admit(Member joiner, long nowNanos) {
         joinsAndLeaves.join(joiner, view());
         reconsider(false, nowNanos);
     }
 
-    /** This member wants to leave. It does so when all its blocks are delivered. */
+    /** Requests that this member leave the group. The member leaves once all of its blocks are delivered. */
     public void leave(long nowNanos) {
         joinsAndLeaves.leave(self);
         reconsider(false, nowNanos);
     }
 
     /**
-     * A burst of calls is over. Call this while {@linkplain #isFrozen frozen}, too: a view change may be waiting for
-     * it.
+     * Marks the end of a burst of calls. Call this method even while {@linkplain #isFrozen frozen}, because a view
+     * change may be waiting for it.
      */
     public void flush(long nowNanos) {
         if (notice.isPresent() || context.isOut()) {
@@ -203,7 +205,10 @@ public final class ViewAgreement {
         }
     }
 
-    /** The time of {@link #nextDeadlineNanos} has come, or may have. */
+    /**
+     * Runs the timers that are due. Call this method when the time returned by {@link #nextDeadlineNanos} is reached;
+     * an earlier call is harmless.
+     */
     public void onDeadline(long nowNanos) {
         if (notice.isPresent()) {
             continueLeaving(nowNanos);
@@ -223,7 +228,7 @@ public final class ViewAgreement {
         return "ballot " + promised.attempt() + (frozen ? ", frozen, " : ", ") + reachable;
     }
 
-    // Whether a view change is needed, and who starts it.
+    // Methods that decide whether a view change is needed, and which member starts it.
 
     private void reconsider(boolean interrupting, long now) {
         if (notice.isPresent() || context.isOut()) {
@@ -258,7 +263,8 @@ public final class ViewAgreement {
 
     private void request(MemberId coordinator, long now) {
         Frame frame = newFrame(MessageKind.REQUEST);
-        // Suspicions come and go one by one when a partition begins or heals. Only those that last show a broken link.
+        // Suspicions change one by one when a partition begins or heals. Report them only once they have persisted,
+        // because only then do they indicate a broken link.
         boolean haveLasted = now - suspectsChangedAt >= RETRY_NANOS;
         Ranks.write(frame, haveLasted ? reachable.unreachable(view()) : Set.of(), view());
         joinsAndLeaves.write(frame, joinsAndLeaves.isLeaving(self) && mayLeave(self), frozen ? promised.attempt() : 0);
@@ -272,7 +278,7 @@ public final class ViewAgreement {
         return changes || frozen || orphanedAttempt > 0 || joinsAndLeaves.hasJoiners();
     }
 
-    /** This member leaves only after its own blocks are delivered. */
+    /** Returns true if the member may leave now. The local member may leave only after its own blocks are delivered. */
     private boolean mayLeave(MemberId leaver) {
         return !leaver.equals(self) || !ordering.hasUndelivered();
     }
@@ -297,7 +303,10 @@ public final class ViewAgreement {
         flushed(self, next.ballot(), now);
     }
 
-    /** Complains about members that seem to be reachable but answer no ballot, since they block the whole group. */
+    /**
+     * Complains to the host about members that appear to be reachable but do not respond to any ballot, because they
+     * block the whole group.
+     */
     private void complain() {
         if (round.isPresent() && ++failedRounds >= MAX_FAILED_ROUNDS) {
             failedRounds = 0;
@@ -310,9 +319,11 @@ public final class ViewAgreement {
     private void readRequest(MemberId from, ByteReader in, long now) {
         Set<MemberId> suspects = Ranks.read(in, view());
         in.check(!from.equals(self) && !suspects.contains(self), "a request to a member that is not its coordinator");
-        // The sender is frozen by a ballot that nobody leads any more. Only another view change unfreezes it.
+        // The sender may be frozen by a ballot that no member is coordinating any more. Only another view change can
+        // unfreeze it.
         orphanedAttempt = Math.max(orphanedAttempt, joinsAndLeaves.read(from, in, view()));
-        // A view change that has begun comes first. The sender repeats its request if it still has suspects afterwards.
+        // A view change that is already in progress takes priority. The sender repeats its request if it still suspects
+        // members afterwards.
         if (!suspects.isEmpty() && retryAt == Long.MAX_VALUE) {
             reachable.withoutBrokenLinks(view(), from, suspects).ifPresent(asked -> {
                 scheduleRetry(now);
@@ -322,7 +333,7 @@ public final class ViewAgreement {
         reconsider(false, now);
     }
 
-    // The ballot, at every member that takes part.
+    // Methods that run a ballot at every participating member.
 
     private void flushed(MemberId from, Ballot ballot, long now) {
         if (ballot.compareTo(promised) < 0) {
@@ -384,8 +395,8 @@ public final class ViewAgreement {
     }
 
     /**
-     * Accepts the pending proposal when it is recorded which members it leaves out, so that they learn it if this
-     * member dies.
+     * Accepts the pending proposal once the members that it leaves out have been durably recorded, so that they can
+     * learn of their exclusion even if this member dies.
      */
     private void accept(long now) {
         Optional<Proposed> received = pending.filter(one -> one.ballot().equals(promised));
@@ -422,9 +433,12 @@ public final class ViewAgreement {
         }
     }
 
-    // The decision.
+    // Methods that handle the decision.
 
-    /** All have accepted: tells the others what is decided. A member that misses this frame asks for it. */
+    /**
+     * Announces the decision to the other members and ends the view, after all participants have accepted. A member
+     * that misses the announcement requests it later.
+     */
     private void settle(ViewProposal next, long now) {
         View old = view();
         old.members().stream()

@@ -7,7 +7,8 @@ import org.consort.spi.protocol.GatedContext;
 
 /**
  * The blocks of the current view that this member holds, in their total order. They are numbered 1, 2, 3 … without
- * gaps. A block is <em>stable</em> when every member of the view holds it. The log then delivers and forgets it.
+ * gaps. A block is <em>stable</em> when every member of the view holds it. The log then delivers the block and discards
+ * it.
  *
  * <p>The unstable blocks are limited to 704 KiB, because a view change sends them in one frame. Use the log only within
  * the calls that an {@link AbstractProtocol} makes to its subclass.
@@ -53,8 +54,8 @@ public final class ViewLog {
 
     /**
      * Adds a block that another member has numbered. Does nothing unless the number is {@code end() + 1} and the log
-     * has room, so acknowledge {@link #end}, not the number. There is room if this member has marked as many blocks
-     * stable as the other one.
+     * has room, so acknowledge {@link #end}, and not the given number. The log always has room if this member has
+     * marked as many blocks stable as the member that numbered the block.
      */
     public void accept(long number, BlockCopy block) {
         if (number == end() + 1) {
@@ -81,7 +82,7 @@ public final class ViewLog {
         }
     }
 
-    /** Ends the view: delivers those of the agreed blocks that were not delivered here yet. */
+    /** Ends the view by delivering the blocks of the agreed cut that this member has not delivered yet. */
     void finish(Holdings cut) {
         markStable(Math.min(cut.after(), end()));
         long number = cut.after();
@@ -95,7 +96,7 @@ public final class ViewLog {
         unstableBytes = 0;
     }
 
-    /** Begins a new view. */
+    /** Empties the log for a new view. */
     void clear() {
         unstable.clear();
         unstableBytes = 0;

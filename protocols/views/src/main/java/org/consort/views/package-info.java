@@ -8,7 +8,7 @@
  * <p>Everything runs on the group's thread. The bundle of a protocol contains a copy of this package
  * ({@code -conditionalpackage: org.consort.views}), so its frames change only when that bundle is updated.
  *
- * <p>Source: Lamport, "The Part-Time Parliament" (1998): a single decree for each view.
+ * <p>Source: Lamport, "The Part-Time Parliament" (1998): one instance of single-decree Paxos for each view.
  */
 @NullMarked
 package org.consort.views;

@@ -22,7 +22,9 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.Trace;
 import org.junit.jupiter.api.Test;
 
-/** What the template's contract suite does not cover: a host that needs time to record whom a view leaves out. */
+/**
+ * Tests a case that the contract tests of the protocol template do not cover: a host that needs time to record which members a view excludes.
+ */
 class AbstractProtocolTest {
 
     private static final long LESS_THAN_A_RETRY_NANOS = 100_000_000;
@@ -45,7 +47,9 @@ class AbstractProtocolTest {
         }
     }
 
-    /** The template's protocol, which must ask twice before a record is stable. */
+    /**
+     * Creates the protocol of the template, with a context in which {@code recordExclusion} succeeds only on the second call for the same members.
+     */
     private static final class LateRecords implements ProtocolFactory {
 
         private final ProtocolFactory sequencer = new SequencerFactory();

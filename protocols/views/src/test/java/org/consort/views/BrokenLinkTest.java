@@ -12,7 +12,9 @@ import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 
-/** The suspicions of younger members count. The group is idle, so no member complains about missing acknowledgements. */
+/**
+ * Tests that suspicions raised by members other than the oldest also lead to a view change. The group is idle, so no member complains about missing acknowledgements.
+ */
 class BrokenLinkTest {
 
     private static final long FOREVER_MILLIS = 1_000_000;

@@ -19,12 +19,12 @@ import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Test;
 
-/** The timer that the base class offers to a subclass. */
+/** Tests the timer that {@code AbstractProtocol} provides to its subclasses. */
 class TimerTest {
 
     private static final long DELAY_NANOS = 500 * VirtualClock.MILLI;
 
-    /** When the timer of member a expired, in milliseconds. */
+    /** The times at which member a's timer expired, in milliseconds. */
     private final List<Long> expirations = new ArrayList<>();
 
     private final ProtocolSim sim =
@@ -81,7 +81,9 @@ class TimerTest {
         sim.until(millis * VirtualClock.MILLI, () -> false);
     }
 
-    /** Orders nothing. Member a sets its timer in the first view, and again when the timer first expires. */
+    /**
+     * A protocol that orders nothing. Member a sets its timer in the first view, and once more when the timer first expires.
+     */
     private final class Timed extends AbstractProtocol {
 
         Timed(MemberId self, ProtocolContext context) {

@@ -13,7 +13,7 @@ import org.consort.links.transport.ChannelContext;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 
-/** The channel of one group, on one event loop, which polls the channel's links. */
+/** The Aeron channel of one group. It runs on one event loop, which polls the channel's links. */
 final class AeronChannel extends SocketGroupChannel implements AeronLinkEventLoop.Part {
 
     private final TransportContext context;
@@ -22,7 +22,7 @@ final class AeronChannel extends SocketGroupChannel implements AeronLinkEventLoo
     private final List<AeronInboundLink> incoming = new ArrayList<>();
     private final List<AeronOutboundLink> outgoing = new ArrayList<>();
 
-    /** @param dataPort the UDP port to which other nodes are told to send */
+    /** @param dataPort the UDP port that is advertised to other nodes for their data */
     AeronChannel(
             ChannelRequest request,
             ChannelHandler handler,

@@ -18,14 +18,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One event loop's client of the media driver, run by that loop. If the client is lost, so is everything that was
- * opened through it; then it can be opened again.
+ * The connection of one event loop to the Aeron media driver. The event loop runs the client's duty cycle. If the
+ * connection to the driver is lost, all publications and subscriptions that were opened through it are lost too, and
+ * the client can then be opened again.
  */
 final class AeronClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(AeronClient.class);
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
-    /** A stream that nobody sends on. It keeps the UDP port open while links come and go. */
+    /**
+     * The ID of a stream on which nothing is ever sent. Its subscription keeps the UDP port open while links are opened
+     * and closed.
+     */
     private static final int ANCHOR_STREAM = 1;
 
     private static final int ANCHOR_SESSION = 1;
@@ -85,7 +89,7 @@ final class AeronClient {
         return due == null ? 0 : due.invoke();
     }
 
-    /** Why the client was lost; empty if it works, or is not open. */
+    /** Returns the reason why the connection to the driver was lost, or empty if the client works or is not open. */
     Optional<String> lost() {
         Aeron open = aeron;
         if (open == null) {
@@ -147,7 +151,7 @@ final class AeronClient {
     }
 
     /**
-     * The end of the data stream with this id; empty until it is open.
+     * Returns the receiving end of the data stream with this id, or empty until it is open.
      *
      * @throws AeronException if the driver refused to open it
      */
@@ -156,7 +160,7 @@ final class AeronClient {
     }
 
     /**
-     * The end of the data stream with this id; empty until it is open.
+     * Returns the sending end of the data stream with this id, or empty until it is open.
      *
      * @throws AeronException if the driver refused to open it
      */
@@ -164,7 +168,7 @@ final class AeronClient {
         return Optional.ofNullable(live().getExclusivePublication(id));
     }
 
-    /** Cancels the opening of the data stream with this id. */
+    /** Cancels the opening of the receiving end of the data stream with this id. */
     void cancelReceiving(long id) {
         Aeron open = aeron;
         if (open != null && !open.isClosed()) {
@@ -172,7 +176,7 @@ final class AeronClient {
         }
     }
 
-    /** Cancels the opening of the data stream with this id. */
+    /** Cancels the opening of the sending end of the data stream with this id. */
     void cancelSending(long id) {
         Aeron open = aeron;
         if (open != null && !open.isClosed()) {
@@ -180,7 +184,10 @@ final class AeronClient {
         }
     }
 
-    /** The counter of what the driver has sent of this publication; negative if there is none. */
+    /**
+     * Returns the ID of the driver's counter for the position up to which it has sent this publication, or a negative
+     * number if there is no such counter.
+     */
     int sentCounter(ExclusivePublication publication) {
         return live().countersReader()
                 .findByTypeIdAndRegistrationId(
@@ -188,15 +195,18 @@ final class AeronClient {
     }
 
     /**
-     * The counter of the furthest position from which the driver has received data of this image; negative if there is
-     * none.
+     * Returns the ID of the driver's counter for the highest position at which it has received data of this image, or a
+     * negative number if there is no such counter.
      */
     int arrivedCounter(Image image) {
         return live().countersReader()
                 .findByTypeIdAndRegistrationId(AeronCounters.DRIVER_RECEIVER_HWM_TYPE_ID, image.correlationId());
     }
 
-    /** Reads that position from the counter. */
+    /**
+     * Returns the highest position at which the driver has received data, given the counter from
+     * {@code arrivedCounter}.
+     */
     long arrived(int counter) {
         Aeron open = aeron;
         return open == null || open.isClosed() || counter < 0
@@ -204,7 +214,7 @@ final class AeronClient {
                 : open.countersReader().getCounterValue(counter);
     }
 
-    /** The position up to which the driver has sent, by that counter. */
+    /** Returns the position up to which the driver has sent data, given the counter from {@code sentCounter}. */
     long sent(int counter) {
         Aeron open = aeron;
         return open == null || open.isClosed() || counter < 0

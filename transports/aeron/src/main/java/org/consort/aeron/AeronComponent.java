@@ -12,7 +12,8 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 
 /**
- * An Aeron transport for each configuration of the factory PID {@code org.consort.transport.aeron}.
+ * The OSGi component that opens an Aeron transport for each configuration of the factory PID
+ * {@code org.consort.transport.aeron}.
  *
  * <p>It registers the service itself, since the service properties contain the address, which is known only when the
  * port is bound.
@@ -34,7 +35,7 @@ public final class AeronComponent {
 
     private final TransportService service;
 
-    /** Opens the transport and registers it. */
+    /** Opens the transport and registers it as a service. */
     @Activate
     public AeronComponent(BundleContext context, Map<String, Object> properties) {
         service = new TransportService(context, new AeronTransportFactory(), properties);
@@ -46,7 +47,7 @@ public final class AeronComponent {
         service.update(properties);
     }
 
-    /** Unregisters it and closes it, with goodbyes. */
+    /** Unregisters the transport and closes it gracefully, which sends goodbye messages to its peers. */
     @Deactivate
     public void close() {
         service.close();

@@ -22,27 +22,30 @@ import org.consort.spi.transport.ChannelRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link from another member. It reassembles the received data into frames, and is up when the dialling node's data
- * stream arrives.
+ * The receiving end of an Aeron link from another member. It reassembles the received data into frames. The link is up
+ * once the dialling node's data stream has arrived.
  */
 final class AeronInboundLink extends SocketInboundLink {
 
     /** The maximum number of messages in a row before other links are served. */
     private static final int MESSAGES_PER_TURN = 32;
     /**
-     * After the control connection broke, data may still be on its way: the link ends when none has arrived for this
-     * long.
+     * The link ends when no data has arrived for this long after the control connection broke. Until then, data may
+     * still be in transit.
      */
     private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private static final long SLOW_DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
-    /** Lost data is sent again within milliseconds. */
+    /**
+     * How long a gap in the data may persist before the link is closed. Data that was merely lost is retransmitted
+     * within milliseconds.
+     */
     private static final long GAP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * The number of steps that a dialling node takes before its data arrives, each with its own timeout, and one more
-     * as a margin. If the dialling node gives up, the control connection breaks. This timeout is for one that neither
-     * continues nor gives up.
+     * The number of handshake timeouts for which this end waits for the dialling node's data: one for each step that
+     * the dialling node takes, and one more as a margin. If the dialling node gives up, the control connection breaks,
+     * so this timeout matters only if that node hangs.
      */
     private static final int STEPS_OF_DIALLER = 3;
 
@@ -56,9 +59,9 @@ final class AeronInboundLink extends SocketInboundLink {
     }
 
     /**
-     * This end of the link.
+     * The context of the local end of the link.
      *
-     * @param dataPort the UDP port at which its data arrives
+     * @param dataPort the UDP port at which the link's data arrives
      */
     record End(TransportContext context, AeronLinkEventLoop loop, ChannelRequest request, int dataPort) {}
 
@@ -108,7 +111,10 @@ final class AeronInboundLink extends SocketInboundLink {
         return state == State.GONE;
     }
 
-    /** True while something is in progress that no bell announces. */
+    /**
+     * Returns true while the link needs polling, because it is opening or draining, and the peer sends no wake-up byte
+     * for that progress.
+     */
     boolean isBusy() {
         return state == State.OPENING || state == State.WAITING || state == State.DRAINING;
     }
@@ -142,8 +148,8 @@ final class AeronInboundLink extends SocketInboundLink {
     }
 
     /**
-     * Breaks a link that is not up at this end. It may be up at the dialling end, which is notified: otherwise the port
-     * that closes next would be taken for evidence of a crash.
+     * Closes a link that is not up yet at this end. The link may already be up at the dialling end, so that end is sent
+     * a goodbye. Otherwise it would take the subsequent closing of the port as evidence of a crash.
      */
     void dismiss() {
         if (state == State.WAITING) {
@@ -169,7 +175,7 @@ final class AeronInboundLink extends SocketInboundLink {
         connection.send(WireFormat.CONTROL_GOODBYE);
     }
 
-    /** Continues what is in progress. Returns the amount of work done. */
+    /** Advances the opening of the link, or receives data. Returns the amount of work done. */
     int doWork(long nowNanos) {
         return switch (state) {
             case OPENING, WAITING -> open(nowNanos);
@@ -179,8 +185,8 @@ final class AeronInboundLink extends SocketInboundLink {
     }
 
     /**
-     * Data for which there is no memory is lost, and nothing can follow it. So the link breaks, and the peer sends the
-     * data again on another link.
+     * Receives data, and breaks the link if there is no memory for it. Such data is lost, so no later data may be
+     * delivered on this link. The peer sends the data again on a new link.
      */
     private int tryReceive(long nowNanos) {
         try {
@@ -247,8 +253,9 @@ final class AeronInboundLink extends SocketInboundLink {
     }
 
     /**
-     * Whether data has been waiting behind a gap for so long that the gap will never close. This happens if a damaged
-     * message claims a later place in the log: the driver then treats the data that belongs there as received.
+     * Returns true if data has been waiting behind a gap for so long that the gap will never be filled. This happens if
+     * a corrupt message specifies a later position in Aeron's log, because the driver then treats the real data for
+     * that position as already received.
      */
     private boolean hasLastingGap(Image open, long nowNanos) {
         long position = open.position();
@@ -264,8 +271,8 @@ final class AeronInboundLink extends SocketInboundLink {
     }
 
     /**
-     * Receives one message, if there is one. A message that claims to reach beyond its term would hide all that follow
-     * it. No valid message does, so it counts as bad.
+     * Receives one message, if there is one. A message whose length reaches beyond the end of its term buffer would
+     * hide all following messages. No valid message does that, so it is treated as bad input.
      */
     private boolean poll(Image open) {
         long before = open.position();
@@ -285,7 +292,10 @@ final class AeronInboundLink extends SocketInboundLink {
         return context.driver().isInvoked() ? DRAIN_NANOS : SLOW_DRAIN_NANOS;
     }
 
-    /** The dialling node is gone. What it sent is still received. */
+    /**
+     * Starts to drain the link after the dialling node has disconnected, so that the data that it has already sent is
+     * still received.
+     */
     private void drain(long nowNanos) {
         state = State.DRAINING;
         dataAtNanos = nowNanos;
@@ -293,7 +303,7 @@ final class AeronInboundLink extends SocketInboundLink {
 
     private void append(DirectBuffer buffer, int offset, int length, Header header) {
         boolean whole = (header.flags() & FrameDescriptor.UNFRAGMENTED) == FrameDescriptor.UNFRAGMENTED;
-        // The length comes from the sender, and memory is allocated for it.
+        // Validate the length, because it comes from the sender and determines how much memory is allocated.
         if (!whole || length > buffer.capacity() - offset) {
             bad = true;
             return;
@@ -314,7 +324,7 @@ final class AeronInboundLink extends SocketInboundLink {
         context.counters().bytesIn.add(bytes - receiveBuffer.available());
     }
 
-    /** Delivers one frame; false if there is no complete one. */
+    /** Delivers the next frame. Returns false if no complete frame is available. */
     private boolean next() {
         int available = receiveBuffer.available();
         if (available < WireFormat.LENGTH_BYTES) {
@@ -414,7 +424,7 @@ final class AeronInboundLink extends SocketInboundLink {
         }
     }
 
-    /** The link's data stream is lost. */
+    /** Ends the link because its data stream is lost. */
     void lose(String reason) {
         why = reason;
         if (state == State.UP || state == State.DRAINING) {

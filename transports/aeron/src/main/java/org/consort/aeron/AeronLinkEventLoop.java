@@ -12,18 +12,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The event loop, and thread, of one or more groups. Each iteration runs the media driver, delivers what was received,
- * runs the submitted tasks and sends what all of that produced. When nothing has happened for a while, the thread
- * sleeps in its selector. A task, a timer or a peer's bell wakes it at once; data that comes without a bell is found
- * when the sleep ends.
+ * The event loop of the Aeron transport, whose thread is the group's thread of one or more groups. Each iteration runs
+ * the media driver, delivers what was received, runs the submitted tasks and sends the resulting frames. When nothing
+ * has happened for a while, the thread sleeps in its selector. A task, a timer or a <em>bell</em>, which is a wake-up
+ * byte that a peer sends over TCP, wakes the thread immediately. Data that arrives without a bell is found when the
+ * sleep ends.
  */
 final class AeronLinkEventLoop extends SelectorEventLoop {
 
     private static final Logger LOG = LoggerFactory.getLogger(AeronLinkEventLoop.class);
 
     /**
-     * The maximum number of the driver's duty cycles in a row before others are served. In each, it moves one datagram
-     * per socket.
+     * The maximum number of consecutive duty cycles of the driver before other work is done. In each duty cycle, the
+     * driver transfers one datagram per socket.
      */
     private static final int DRIVER_CYCLES = 16;
 
@@ -39,15 +40,18 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
     /** How long a loop polls without any work before it sleeps. */
     static final long AWAKE_NANOS = 200_000;
 
-    /** A group on this loop. */
+    /** A group's channel that this event loop polls. */
     interface Part {
         /** Delivers what was received and sends what is queued. Returns the amount of work done. */
         int doWork(long nowNanos);
 
-        /** True if something is in progress that no bell announces. */
+        /**
+         * Returns true if the loop must keep polling instead of sleeping, because work is in progress for which no peer
+         * will send a wake-up byte.
+         */
         boolean isBusy();
 
-        /** All links lost their data streams. */
+        /** Called when the media driver is lost, and with it the data streams of all links. */
         void driverLost(String why);
     }
 
@@ -77,7 +81,10 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
         return nowNanos;
     }
 
-    /** Sends a bell on this link when its data is on its way. */
+    /**
+     * Schedules a wake-up byte (a bell) for the peer of this link. It is sent after the driver has sent the link's
+     * data.
+     */
     void scheduleBell(AeronOutboundLink link) {
         bells.add(link);
     }
@@ -120,7 +127,8 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
             work += parts.get(i).doWork(nowNanos);
         }
         work += runJobs();
-        // Before the timers: an answer that came while the loop was blocked must not count as a timeout.
+        // Poll the control connections before the timers run, so that a response that arrived while the loop was
+        // blocked does not count as a timeout.
         if (nowNanos - controlPollNanos > CONTROL_POLL_NANOS) {
             controlPollNanos = nowNanos;
             work += select(0);
@@ -139,7 +147,7 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
         } catch (IllegalStateException e) {
             lose(NetworkErrors.describe(e));
         }
-        // The driver's own heartbeats are no reason to stay awake.
+        // Do not count the driver's work. Its own heartbeats would otherwise keep the loop from sleeping.
         return 0;
     }
 

@@ -8,7 +8,7 @@ import org.consort.links.nio.DialledSocket;
 import org.consort.links.nio.SocketOutboundHandshake;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
-/** Dials a node on a control connection. */
+/** One attempt to open an Aeron link. It dials a node and performs the handshake on the TCP control connection. */
 final class AeronOutboundHandshake extends SocketOutboundHandshake {
 
     /** A TCP header with timestamps is this much longer than a UDP header. */
@@ -46,7 +46,10 @@ final class AeronOutboundHandshake extends SocketOutboundHandshake {
         }
     }
 
-    /** No larger than the link's datagrams: a path that carries those must not fail the handshake. */
+    /**
+     * Limits the padded handshake to the size of the link's datagrams, so that the handshake does not fail on a network
+     * path that can carry those datagrams.
+     */
     @Override
     protected int paddedLimitBytes() {
         return Math.max(DatagramSize.MIN_BYTES, context.settings().media().mtuBytes()) - TCP_OVERHEAD_BYTES;

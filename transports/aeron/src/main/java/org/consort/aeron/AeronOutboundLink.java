@@ -17,13 +17,17 @@ import org.consort.spi.transport.Channel.Offer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A link to another member. Frames are sent as one stream of bytes, split into messages as large as a datagram. Large
- * frames are copied once, from their slabs into Aeron's log. Small ones are collected until the burst ends.
+ * The sending end of an Aeron link to another member. Frames are sent as one byte stream, which is split into messages
+ * of the size of a datagram. Large frames are copied only once, from their slabs into Aeron's log. Small frames are
+ * batched until the burst ends.
  */
 final class AeronOutboundLink extends SocketOutboundLink {
 
     private static final int ADMIN_TRIES = 3;
-    /** After a silence of half the time for which an event loop stays awake, the other end may be asleep. */
+    /**
+     * A wake-up byte is sent if the link has been idle for the event loop's awake time divided by this number, because
+     * the other end may then be asleep.
+     */
     private static final int BELL_DIVISOR = 2;
 
     private enum State {
@@ -89,7 +93,7 @@ final class AeronOutboundLink extends SocketOutboundLink {
         }
     }
 
-    /** Continues what is in progress. Returns the amount of work done. */
+    /** Advances the opening of the link, or sends queued data. Returns the amount of work done. */
     int doWork(long nowNanos) {
         return switch (state) {
             case OPENING, CONNECTING -> open(nowNanos);
@@ -145,7 +149,10 @@ final class AeronOutboundLink extends SocketOutboundLink {
         return before - queue.size();
     }
 
-    /** True while something waits that only polling can move, or that the driver has not sent yet. */
+    /**
+     * Returns true while the link needs polling, because it is opening or closing, data is waiting for room in the log,
+     * or the driver has not sent all data yet.
+     */
     boolean isBusy() {
         if (state == State.GONE) {
             return false;
@@ -184,7 +191,10 @@ final class AeronOutboundLink extends SocketOutboundLink {
         return Offer.ACCEPTED;
     }
 
-    /** Claims room in the log. If there is none at the moment, offered data waits in the send queue. */
+    /**
+     * Claims space in Aeron's log, and returns true if that succeeded. If there is no space at the moment, offered data
+     * waits in the send queue.
+     */
     private boolean claim(int count) {
         ExclusivePublication open = publication;
         long position = Publication.CLOSED;
@@ -236,7 +246,7 @@ final class AeronOutboundLink extends SocketOutboundLink {
         }
     }
 
-    /** Offered frames are copied, so no slab is held. */
+    /** Runs the task immediately. Offered frames are copied, so this link never holds a slab. */
     @Override
     public void whenDrained(Runnable done) {
         done.run();

@@ -8,11 +8,11 @@ import org.consort.spi.Settings;
 /**
  * The settings of one Aeron transport, validated. See docs/reference/transports.md.
  *
- * @param links the settings that all transports have in common; the port is for TCP and UDP, and 0 for any that is free
- *     in both
+ * @param links the settings that all transports have in common; the port is for TCP and UDP, and 0 selects any port
+ *     that is free in both
  * @param media how the driver runs
  * @param loops the number of threads that the groups are distributed over
- * @param idleMode what they do when there is no work
+ * @param idleMode what these threads do when there is no work
  * @param limits how much memory and disk space may be used
  */
 record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleMode, Limits limits) {
@@ -20,10 +20,10 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
     /**
      * How the media driver runs.
      *
-     * @param directory where its files are, or those of the external driver; empty for the default
-     * @param termBytes the size of each of the three terms of a link's log, at either end
+     * @param directory the directory for the files of the embedded or external driver; empty for the default
+     * @param termBytes the size of each of the three term buffers of a link's log, at either end
      * @param mtuBytes the largest datagram; 0 for a size that depends on the peer's address
-     * @param silenceMillis how long driver and group may not hear from each other before they count each other as gone
+     * @param silenceMillis the liveness timeout, after which the driver and a group's client consider each other dead
      */
     record Driver(DriverMode mode, String directory, int termBytes, int mtuBytes, int silenceMillis) {}
 
@@ -31,8 +31,8 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
      * How much memory and disk space may be used.
      *
      * @param queueBytes bytes that may be queued on one link, besides its log, before an offer returns BUSY
-     * @param receiveBufferBytes the size of the buffer in which a link's frames are put together
-     * @param folderBytes the most that the driver's files may take together
+     * @param receiveBufferBytes the size of the buffer in which a link's frames are reassembled
+     * @param folderBytes the maximum total size of the driver's files
      */
     record Limits(int queueBytes, int receiveBufferBytes, long folderBytes) {}
 
@@ -60,7 +60,7 @@ record AeronSettings(LinkSettings links, Driver media, int loops, IdleMode idleM
     /**
      * Reads and validates all settings.
      *
-     * @throws IllegalArgumentException for an unknown or invalid setting; says what to do
+     * @throws IllegalArgumentException for an unknown or invalid setting; the message explains what to do
      */
     static AeronSettings read(Settings given) {
         refuseCertificates(given);

@@ -30,7 +30,8 @@ final class AeronTransport extends SocketTransport<AeronChannel, AeronLinkEventL
     /**
      * Binds the port.
      *
-     * @throws java.io.UncheckedIOException if it cannot; says which address, and what to do
+     * @throws java.io.UncheckedIOException if the port cannot be bound; the message names the address and explains what
+     *     to do
      */
     AeronTransport(AeronSettings settings) {
         this(settings, TcpListener.bind(settings.links()), new AeronCounters());
@@ -64,7 +65,7 @@ final class AeronTransport extends SocketTransport<AeronChannel, AeronLinkEventL
         return "consort-aeron-" + server.socket().getLocalPort();
     }
 
-    /** Releases the port if that fails. */
+    /** Starts the media driver, and closes the server socket if the driver fails to start. */
     private static EmbeddedDriver startDriver(
             AeronSettings settings, ServerSocketChannel server, AeronCounters counters) {
         try {
@@ -105,7 +106,10 @@ final class AeronTransport extends SocketTransport<AeronChannel, AeronLinkEventL
         return context.driver();
     }
 
-    /** Only now: a thread that still polled would read memory that is no longer mapped. */
+    /**
+     * Closes the media driver. This must wait until all threads have ended, because a thread that was still polling
+     * would read memory that is no longer mapped.
+     */
     @Override
     protected void onClosed() {
         context.driver().close();

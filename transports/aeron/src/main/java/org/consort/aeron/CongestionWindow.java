@@ -4,22 +4,25 @@ import io.aeron.driver.CongestionControl;
 import java.net.InetSocketAddress;
 
 /**
- * A receiver's window that is halved at each loss, and then grows slowly. Aeron repairs one gap per round trip, so a
- * sender that keeps a link's queue overflowing stalls its stream for seconds. Unlike Aeron's CUBIC, it begins with the
- * full window, and so costs nothing where nothing is lost.
+ * Congestion control for Aeron, with a receiver window that is halved at each loss and then grows slowly. Aeron repairs
+ * only one gap per round trip, so a sender that keeps overflowing a link's queue stalls its stream for seconds. Unlike
+ * Aeron's CUBIC, this algorithm begins with the full window, and so costs nothing on a network without loss.
  */
 final class CongestionWindow implements CongestionControl {
 
     private static final int MIN_BYTES = 32 << 10;
 
-    /** The window grows by one byte for so many that are received. */
+    /** The window grows by one byte each time this many bytes have been received. */
     private static final int GROWTH_DIVISOR = 128;
 
     private final int minBytes;
     private final int maxBytes;
     private double bytes;
 
-    /** The window stays above two datagrams, because a receiver does not acknowledge less than a quarter of it. */
+    /**
+     * Creates a window of the maximum size. The window never shrinks below two datagrams, because a receiver does not
+     * acknowledge less than a quarter of the window.
+     */
     CongestionWindow(int maxBytes, int mtuBytes) {
         this.minBytes = Math.min(maxBytes, Math.max(MIN_BYTES, 2 * mtuBytes));
         this.maxBytes = maxBytes;

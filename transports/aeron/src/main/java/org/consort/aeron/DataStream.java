@@ -5,8 +5,9 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.MalformedException;
 
 /**
- * The Aeron stream that carries a link's data. The receiver draws both ids, so that data of an older link is not taken
- * for that of the new one. It is the extension of a response that grants a link.
+ * Identifies the Aeron stream that carries a link's data. The receiver chooses both ids at random, so that data of an
+ * older link is not mistaken for data of the new link. The values are sent in the extension field of the handshake
+ * response that accepts the link.
  *
  * @param port UDP port
  */

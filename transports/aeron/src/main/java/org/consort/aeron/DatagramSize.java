@@ -9,8 +9,8 @@ import org.agrona.BitUtil;
 import org.agrona.DirectBuffer;
 
 /**
- * Decides how large datagrams are: large on loopback, so that there are few of them, and on a network so small that
- * none is fragmented.
+ * Chooses the size of datagrams. They are large on loopback, so that few are needed. On a real network, they are small
+ * enough to avoid IP fragmentation.
  */
 final class DatagramSize {
 
@@ -36,15 +36,16 @@ final class DatagramSize {
                 return LOOPBACK_BYTES;
             }
         } catch (SocketException e) {
-            // The address counts as one of another machine: smaller datagrams fit everywhere.
+            // Assume that the address belongs to another machine. That is safe, because small datagrams work on every
+            // path.
             return MIN_BYTES;
         }
         return MIN_BYTES;
     }
 
     /**
-     * True if the messages in a datagram of data fill it exactly, according to their headers. Padding is always the
-     * last message, and only its header is sent. A single header with length 0 is a heartbeat.
+     * Returns true if the lengths in the headers of a data datagram's messages add up to exactly the datagram's length.
+     * Padding is always the last message, and only its header is sent. A single header with length 0 is a heartbeat.
      */
     static boolean isWhole(DirectBuffer datagram, int length) {
         int at = 0;

@@ -68,7 +68,10 @@ final class DriverContexts {
                         error -> errors.warn("error in the media driver: " + NetworkErrors.describe(error), directory));
     }
 
-    /** The largest socket buffers that this system allows. A receiver must not promise more than fits in them. */
+    /**
+     * Returns the size of the socket buffers that the operating system grants. A receiver must not advertise a window
+     * that is larger than these buffers.
+     */
     private static int granted() {
         try (DatagramChannel probe = DatagramChannel.open()) {
             probe.setOption(StandardSocketOptions.SO_RCVBUF, SOCKET_BYTES);

@@ -24,19 +24,21 @@ import java.util.stream.Stream;
 import org.consort.links.NetworkErrors;
 
 /**
- * The folder of one embedded driver. It is created for the driver, locked while this process runs, and removed with the
- * driver. Folders that killed processes left behind are recognised by their locks, which nobody holds, and removed.
+ * The directory of one embedded media driver. It is created for the driver, locked while this process runs, and removed
+ * when the driver closes. Directories that killed processes have left behind are recognised because nobody holds their
+ * locks, and are removed.
  *
- * <p>The driver's folder is in one that only this user may enter. Other users can create files next to that one, but
- * can't put links into it, through which files elsewhere would be removed.
+ * <p>The driver's own directory is inside a private directory that only this user may enter. Other users can create
+ * files next to the private directory, but can't put symbolic links into it, which could make the clean-up delete files
+ * elsewhere.
  */
 final class DriverDirectory implements AutoCloseable {
 
     private static final String PREFIX = "consort-aeron-";
     private static final String LOCK = ".lock";
     /**
-     * The end of the names of this process's folders. A process does not check its own locks: POSIX releases all locks
-     * that a process has on a file when it closes any one channel of that file.
+     * The suffix of the names of this process's directories. A process must not test its own locks, because POSIX
+     * releases all locks that a process has on a file as soon as the process closes any channel of that file.
      */
     private static final String OWN = "-" + ProcessHandle.current().pid();
 
@@ -59,8 +61,8 @@ final class DriverDirectory implements AutoCloseable {
     }
 
     /**
-     * The folder that contains the folders of drivers: the one in the settings, or shared memory, or the one for
-     * temporary files.
+     * Returns the parent directory for the drivers' directories. It is the configured directory if there is one,
+     * otherwise shared memory if that is writable, and otherwise the directory for temporary files.
      */
     static Path parent(String configured) {
         if (!configured.isEmpty()) {
@@ -72,7 +74,7 @@ final class DriverDirectory implements AutoCloseable {
     /**
      * Reserves and locks a new folder for a driver.
      *
-     * @throws UncheckedIOException if that fails; says for which folder
+     * @throws UncheckedIOException if that fails; the message names the folder
      */
     static DriverDirectory make(Path parent, int port) {
         try {
@@ -84,7 +86,7 @@ final class DriverDirectory implements AutoCloseable {
             channel.lock();
             sweep(parent, Files.getOwner(fresh));
             createPrivate(parent.resolve(name));
-            // Another process can find it only from here on.
+            // Rename the lock file last, so that other processes find it only when it is already locked.
             Files.move(fresh, lockFile, StandardCopyOption.ATOMIC_MOVE);
             return new DriverDirectory(parent.resolve(name), lockFile, channel);
         } catch (IOException e) {
@@ -95,7 +97,10 @@ final class DriverDirectory implements AutoCloseable {
         }
     }
 
-    /** A user who could read the file could lock it first, and this process would wait forever. */
+    /**
+     * Creates the lock file so that only its owner can open it. Another user who could read the file could lock it
+     * first, and this process would then wait forever.
+     */
     private static FileChannel createLockFile(Path file) throws IOException {
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         return hasPermissions(file)
@@ -136,7 +141,9 @@ final class DriverDirectory implements AutoCloseable {
     }
 
     /**
-     * Reads the attributes in one step: another user can swap what has this name at any time, unless it is this user's.
+     * Returns true if the path is a directory that belongs to this user and that only this user may enter. The
+     * attributes are read in one step, because another user can replace the file at this path at any time, unless it
+     * belongs to this user.
      */
     private static boolean isPrivate(Path folder, UserPrincipal user) throws IOException {
         if (!hasPermissions(folder)) {
@@ -157,7 +164,7 @@ final class DriverDirectory implements AutoCloseable {
         try {
             return Files.getOwner(path, LinkOption.NOFOLLOW_LINKS).equals(user);
         } catch (NoSuchFileException e) {
-            // Another process has just removed it.
+            // Another process has just removed the file.
             return false;
         }
     }
@@ -167,8 +174,8 @@ final class DriverDirectory implements AutoCloseable {
             if (channel.tryLock() == null) {
                 return;
             }
-            // Check only while locked. Until then, the folder's process may remove it, and another user may take its
-            // name.
+            // Check the folder only while holding the lock. Before that, the owning process may remove the folder, and
+            // another user may create a file with the same name.
             Path folder = folderOf(lockFile);
             if (isPrivate(folder, user)) {
                 delete(folder);
@@ -177,7 +184,7 @@ final class DriverDirectory implements AutoCloseable {
                 Files.deleteIfExists(lockFile);
             }
         } catch (OverlappingFileLockException | NoSuchFileException e) {
-            // Locked by this process under another name, or removed by another process just now.
+            // The file is locked by this process under another name, or another process has just removed it.
             return;
         }
     }
@@ -198,7 +205,10 @@ final class DriverDirectory implements AutoCloseable {
         return path.resolve("driver");
     }
 
-    /** The size of all files in the folder. Files that are created or deleted meanwhile may count or not. */
+    /**
+     * Returns the total size of all files in the folder. Files that are created or deleted during the call may or may
+     * not be counted.
+     */
     static long bytes(Path folder) {
         long[] sum = {0};
         try (Stream<Path> all = Files.walk(folder)) {
@@ -211,8 +221,8 @@ final class DriverDirectory implements AutoCloseable {
     }
 
     /**
-     * The free space at the folder; {@link Long#MAX_VALUE} if it is not known. This asks the folder itself and not its
-     * mount, which can't be found everywhere.
+     * Returns the free space in the folder, or {@link Long#MAX_VALUE} if it is not known. This method queries the
+     * folder itself and not its mount, because the mount can't be determined in every environment.
      */
     static long free(Path folder) {
         File there = folder.toFile();
@@ -220,7 +230,10 @@ final class DriverDirectory implements AutoCloseable {
         return there.getTotalSpace() == 0 ? Long.MAX_VALUE : there.getUsableSpace();
     }
 
-    /** Whether the mount of the folder can be found. That is not possible in a chroot, or where /proc is hidden. */
+    /**
+     * Returns true if the mount of the folder can be determined. That is not possible in a chroot, or where /proc is
+     * hidden.
+     */
     boolean isMountKnown() {
         try {
             Files.getFileStore(lockFile);

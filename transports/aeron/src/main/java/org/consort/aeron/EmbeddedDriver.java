@@ -16,16 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The media driver of a transport. If nothing else runs it, the event loops do, whichever has time: one at a time, and
- * none waits for another. A driver that failed is replaced by a new one, which has the next generation number.
- * Thread-safe.
+ * Manages the Aeron media driver of a transport. Unless the driver is external, the event loops take turns running its
+ * duty cycle: only one loop at a time, and no loop waits for another. A driver that has failed is replaced by a new
+ * driver with the next generation number. Thread-safe.
  */
 final class EmbeddedDriver implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EmbeddedDriver.class);
     /** The disk space that a driver takes before there is any link. */
     private static final long DRIVER_BYTES = 16L << 20;
-    /** Each end of a link has a log of three terms, and a description of the log. */
+    /**
+     * The number of term buffers in an Aeron log. Each end of a link has one log, which consists of these buffers and
+     * the log's metadata.
+     */
     private static final int TERMS = 3;
 
     private static final int DESCRIPTION_BYTES = 4096;
@@ -46,7 +49,8 @@ final class EmbeddedDriver implements AutoCloseable {
     /**
      * Starts the driver, unless it is an external one.
      *
-     * @throws IllegalStateException if there is no room for it; says how much there is and what to do
+     * @throws IllegalStateException if there is not enough space for the driver's files; the message gives the
+     *     available space and explains what to do
      */
     EmbeddedDriver(AeronSettings settings, int port, AeronCounters counters) {
         this.settings = settings.media();
@@ -111,17 +115,20 @@ final class EmbeddedDriver implements AutoCloseable {
         return now == null ? settings.directory() : now.directory().path().toString();
     }
 
-    /** The number of the current driver. Whatever belongs to an earlier one is lost. */
+    /**
+     * Returns the generation number of the current driver. All resources that were opened with an earlier generation
+     * are lost.
+     */
     int generation() {
         return generation;
     }
 
-    /** Whether the event loops have to run the driver. */
+    /** Returns true if the event loops have to run the driver's duty cycle. */
     boolean isInvoked() {
         return settings.mode() == DriverMode.INVOKED;
     }
 
-    /** True if clients can connect to the driver. An embedded one that failed is started again first. */
+    /** Returns true if clients can connect to the driver. An embedded driver that has failed is restarted first. */
     boolean isAvailable() {
         if (settings.mode() != DriverMode.EXTERNAL) {
             return running != null || restartIfFailed();
@@ -162,7 +169,10 @@ final class EmbeddedDriver implements AutoCloseable {
         }
     }
 
-    /** Runs one duty cycle if nobody has done so for this long: the event loops may all be busy with their groups. */
+    /**
+     * Runs one duty cycle if no thread has done so for the given time, because all event loops may be busy with their
+     * groups.
+     */
     void invokeIfIdle(long nanos) {
         if (isInvoked() && System.nanoTime() - invokedAtNanos > nanos) {
             doWork();
@@ -176,11 +186,15 @@ final class EmbeddedDriver implements AutoCloseable {
         }
         LOG.warn("CONSORT-A103 transport=aeron restarting the media driver: {}", why);
         generation++;
-        // The clients of the event loops start the next one, as soon as there is room for it.
+        // Only stop the failed driver here. The clients of the event loops start the next driver as soon as there is
+        // enough space for it.
         end();
     }
 
-    /** Why there is no room for this many additional logs of this size; empty if there is. */
+    /**
+     * Returns a message if there is not enough space for this many additional logs with this term size, or empty if
+     * there is enough.
+     */
     Optional<String> spaceShortage(int logs, int termBytes) {
         if (settings.mode() == DriverMode.EXTERNAL) {
             return Optional.empty();

@@ -5,7 +5,10 @@ import java.nio.ByteOrder;
 import org.agrona.MutableDirectBuffer;
 import org.consort.spi.Frame;
 
-/** Copies a frame, preceded by its length, piece by piece from its fields and slabs. Reusable. */
+/**
+ * Copies a frame with its length prefix into Aeron buffers, piece by piece, from the frame's fields and slabs. An
+ * instance can be reused for many frames.
+ */
 final class FrameGatherer {
 
     private static final Frame NOTHING = new Frame();
@@ -13,7 +16,10 @@ final class FrameGatherer {
     private final ByteBuffer prefix =
             ByteBuffer.allocate(WireFormat.LENGTH_BYTES).order(ByteOrder.LITTLE_ENDIAN);
     private Frame frame = NOTHING;
-    /** The current part: -1 is the length, even numbers are fields, odd numbers are ranges. */
+    /**
+     * The index of the part that is being copied: -1 is the length prefix, even numbers are fields, and odd numbers are
+     * slab ranges.
+     */
     private int part;
 
     private int done;
@@ -37,7 +43,7 @@ final class FrameGatherer {
         return left;
     }
 
-    /** Copies the next bytes; at most {@link #left}. */
+    /** Copies the next {@code count} bytes, which must not exceed {@link #left}. */
     void copy(MutableDirectBuffer to, int at, int count) {
         int missing = count;
         while (missing > 0) {

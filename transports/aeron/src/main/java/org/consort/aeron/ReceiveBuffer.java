@@ -7,12 +7,12 @@ import org.consort.spi.Slab;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receive buffer of one inbound link. Data is copied to here from Aeron's log, which Aeron soon reuses. Frames are
- * delivered as ranges of the buffer. Only a frame that does not fit at the end of the buffer is moved, to the start of
- * the next one.
+ * The receive buffer of one inbound link. Data is copied here from Aeron's log, because Aeron soon reuses the log's
+ * memory. Frames are delivered as ranges of this buffer. Only a frame that does not fit at the end of the buffer is
+ * moved, to the start of the next buffer.
  *
- * <p>While nobody else holds the buffer's slab, the buffer is reused from its start. If somebody does, copying
- * continues behind the held data, and a new buffer follows when this one is full.
+ * <p>As long as no other holder retains the buffer's slab, the buffer is reused from its start. Otherwise new data is
+ * appended after the retained data, and a new buffer is acquired when this buffer is full.
  */
 final class ReceiveBuffer {
 
@@ -41,7 +41,7 @@ final class ReceiveBuffer {
         return end - start;
     }
 
-    /** The little-endian number at {@link #start}. */
+    /** Returns the little-endian 4-byte integer at {@link #start}. */
     int number() {
         return slab().bytes().getInt(start);
     }
@@ -50,7 +50,10 @@ final class ReceiveBuffer {
         start += bytes;
     }
 
-    /** Announces the total length of the message that begins here. The length was checked; 0 if it is not known yet. */
+    /**
+     * Sets the total length of the frame that begins at the first unconsumed byte. The caller must have checked the
+     * length, and passes 0 if it is not known yet.
+     */
     void expect(int bytes) {
         frameBytes = bytes;
     }
@@ -73,7 +76,8 @@ final class ReceiveBuffer {
             start = 0;
             end = 0;
         }
-        // A very large frame gets its memory as it arrives, because the announced length can't be trusted.
+        // Grow the buffer for a very large frame only as its data arrives, because the announced length can't be
+        // trusted.
         int growth = Math.max(4 * buffers.defaultBytes(), 2 * (partial + length));
         int whole = Math.max(partial + length, Math.min(frameBytes, growth));
         if (capacity - start >= whole && capacity - end >= length) {
@@ -95,7 +99,7 @@ final class ReceiveBuffer {
         return next;
     }
 
-    /** Switches to another buffer if somebody else holds this one. */
+    /** Switches to a new buffer if another holder has retained the current buffer's slab. */
     void releaseSlabs() {
         Slab current = slab;
         if (current != null && current.holders() > 1) {
@@ -103,7 +107,7 @@ final class ReceiveBuffer {
         }
     }
 
-    /** Releases the buffer. Slabs that others hold stay valid. */
+    /** Releases this object's reference to the buffer. The slab stays valid for other holders. */
     void close() {
         if (slab != null) {
             slab.release();

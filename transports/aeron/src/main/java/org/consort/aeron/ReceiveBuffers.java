@@ -29,7 +29,7 @@ final class ReceiveBuffers {
         return defaultBytes;
     }
 
-    /** Returns a slab of this size that is held once. */
+    /** Returns a slab of this size with one reference, which belongs to the caller. */
     Slab acquire(int bytes) {
         ByteBuffer again = bytes == defaultBytes ? free.poll() : null;
         if (again != null) {

@@ -5,8 +5,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The bytes that wait to be written to a link's log, in their order: the small frames of a burst, and data for which
- * the log has no room.
+ * A FIFO queue of the bytes that are waiting to be written to a link's Aeron log. It holds the small frames of a burst,
+ * and data for which the log has no room.
  */
 final class SendQueue {
 
@@ -34,7 +34,7 @@ final class SendQueue {
         end += Integer.BYTES;
     }
 
-    /** Moves the first bytes to that buffer. */
+    /** Removes the first {@code count} bytes from this queue, and copies them into the given buffer. */
     void append(MutableDirectBuffer to, int at, int count) {
         to.putBytes(at, view, start, count);
         start += count;

@@ -11,15 +11,16 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * Filters datagrams as they arrive. A stream that asks for a larger log than this node allows gets none, so that no
- * datagram can use up the memory. Data whose lengths do not match its datagram goes into no log.
+ * Validates incoming datagrams before the media driver processes them. A setup message that requests a larger log than
+ * this node allows is dropped, so that no datagram can exhaust the memory. A data datagram whose message lengths do not
+ * match its size is also dropped.
  */
 final class SetupFrameFilter extends ReceiveChannelEndpoint {
 
     private final int maxTermBytes;
     private final AeronCounters counters;
 
-    /** What the filter needs from Aeron. */
+    /** The objects from Aeron that are needed to construct a receive channel endpoint. */
     record DriverParts(
             UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status, MediaDriver.Context context) {}
 

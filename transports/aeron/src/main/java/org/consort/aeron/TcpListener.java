@@ -14,7 +14,10 @@ import org.consort.links.handshake.HandshakeRequest;
 import org.consort.links.nio.SocketListener;
 import org.consort.spi.MalformedException;
 
-/** The TCP port of the transport. Its thread also runs the media driver while groups block all event loops. */
+/**
+ * Accepts the TCP control connections of the Aeron transport. Its thread also runs the media driver while all event
+ * loops are blocked by their groups.
+ */
 final class TcpListener extends SocketListener<AeronChannel> {
 
     private static final int PORT_TRIES = 20;
@@ -28,9 +31,9 @@ final class TcpListener extends SocketListener<AeronChannel> {
     }
 
     /**
-     * Binds a TCP port that is free in UDP too.
+     * Binds a TCP port whose number is also free for UDP.
      *
-     * @throws UncheckedIOException if that fails; says for which address, and what to do
+     * @throws UncheckedIOException if that fails; the message names the address and explains what to do
      */
     static ServerSocketChannel bind(LinkSettings settings) {
         try {
@@ -64,7 +67,10 @@ final class TcpListener extends SocketListener<AeronChannel> {
         }
     }
 
-    /** The size of the terms of a link's log, so that this side can check whether it has room. */
+    /**
+     * Returns the term buffer size that the dialling node requests for the link's log, so that this node can check
+     * whether it has enough space.
+     */
     static int termBytes(HandshakeRequest request) {
         return request.extension().isEmpty() ? 0 : request.extension().get(0);
     }

@@ -79,14 +79,17 @@ class AeronSettingsTest {
         }
     }
 
-    /** Below the ports that the system draws for connections: one of those could hold the same port for TCP. */
+    /**
+     * Returns a UDP socket on a port that is free for TCP. The port is below the ephemeral range, because an outgoing
+     * connection could otherwise take the same port number for TCP.
+     */
     private static DatagramSocket takenByUdpAlone() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         for (int port = 20_000; port < 30_000; port++) {
             try (ServerSocket free = new ServerSocket(port, 1, loopback)) {
                 return new DatagramSocket(free.getLocalPort(), loopback);
             } catch (BindException taken) {
-                // The next one, then.
+                // Try the next port.
             }
         }
         throw new IOException("no port is free");

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Invalid input on the port, by TCP or UDP, is counted and does no harm, and a link beside it continues to work. */
+/**
+ * Tests that invalid TCP or UDP input on the transport's port is counted and does no harm, and that another link
+ * continues to work meanwhile.
+ */
 @Tag("full")
 class AttackTest extends AttackContract {
 

@@ -22,7 +22,7 @@ import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** When close returns, nothing of the transport is left: no thread, no file, no mapping. */
+/** Tests that a closed transport leaves no threads, files or memory mappings behind. */
 class CleanCloseTest extends CleanCloseContract {
 
     @Override
@@ -35,7 +35,10 @@ class CleanCloseTest extends CleanCloseContract {
         return name.contains("aeron");
     }
 
-    /** The files of drivers that are mapped, where the system tells. */
+    /**
+     * Returns the media driver files that are memory-mapped in this process, or an empty list if the operating system
+     * has no {@code /proc/self/maps}.
+     */
     private static List<String> mappings() {
         Path maps = Path.of("/proc/self/maps");
         try {
@@ -60,7 +63,10 @@ class CleanCloseTest extends CleanCloseContract {
         }
     }
 
-    /** It may be up at the dialling node already, which would take a port that closes then for a crash. */
+    /**
+     * The connecting node may already consider the link to be up. Without a goodbye, it would mistake the closed port
+     * for a crash.
+     */
     @Test
     void closing_also_sends_a_goodbye_on_a_link_that_is_still_being_established() throws Exception {
         AeronTransport transport = Nodes.open(Map.of());

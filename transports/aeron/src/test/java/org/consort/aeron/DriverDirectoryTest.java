@@ -28,8 +28,8 @@ class DriverDirectoryTest {
     }
 
     /**
-     * Creates a folder in another process, which first removes what was left behind, and ends without removing its own
-     * folder.
+     * The main class of another process. It creates a driver folder, which first removes stale folders, and then exits
+     * without removing its own folder.
      */
     static final class Sweeper {
         private Sweeper() {}
@@ -53,7 +53,10 @@ class DriverDirectoryTest {
         }
     }
 
-    /** Another user can create files here, and change what is in a folder that others may enter. */
+    /**
+     * Other users can create files in the shared parent directory, and can change the content of a folder that is not
+     * private.
+     */
     @Test
     void cleanup_does_not_remove_non_private_folders_or_follow_symbolic_links() throws Exception {
         Path elsewhere = Files.createDirectory(parent.resolve("elsewhere"));
@@ -98,8 +101,8 @@ class DriverDirectoryTest {
     }
 
     /**
-     * A process was killed after it had removed its folder. Another user moves a folder to that name between the check
-     * and the removal.
+     * Simulates a race: a process was killed after removing its folder but not its lock file. Another user then moves a
+     * folder to that name, between the cleanup's check and its removal.
      */
     @Test
     void folder_that_appears_next_to_a_stale_lock_file_during_cleanup_is_not_removed() throws Exception {
@@ -145,8 +148,8 @@ class DriverDirectoryTest {
     }
 
     /**
-     * Found under load: when a process checked its own lock, that released the lock, and the next process removed the
-     * folder of a running driver.
+     * A regression test for a bug found under load: when a process checked its own lock file, the check released the
+     * lock, and the next process removed the folder of a running driver.
      */
     @Test
     void another_process_removes_stale_folders_but_not_folders_in_use() throws Exception {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A media driver that fails takes the links with it, not the node: the links are up again as soon as there is a driver.
+ * Tests that the failure of a media driver breaks the links but not the node. The links come back up as soon as a
+ * driver is available.
  */
 class DriverLossTest {
 

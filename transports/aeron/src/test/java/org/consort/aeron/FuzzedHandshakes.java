@@ -7,7 +7,10 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
-/** Decodes any bytes as the first message of an unknown client, and as the response of an unknown node. */
+/**
+ * A fuzz target that decodes arbitrary bytes both as a handshake request from an untrusted client and as a handshake
+ * response from an untrusted node.
+ */
 public final class FuzzedHandshakes {
 
     private FuzzedHandshakes() {}

@@ -7,7 +7,7 @@ import org.consort.spi.Settings;
 import org.consort.testkit.transport.Await;
 import org.consort.testkit.transport.RecordingHandler;
 
-/** Transports and handlers for tests of what only this transport has. */
+/** Creates transports and handlers for the Aeron-specific tests. */
 final class Nodes {
 
     static final Await AWAIT = Await.real(20_000);

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a slow machine, an attempt that makes progress is not given up. */
+/** Tests that a connection attempt on a slow machine is not aborted as long as it makes progress. */
 @Tag("full")
 class SlowMachineTest {
 
@@ -66,7 +66,7 @@ class SlowMachineTest {
             turn(turns);
             a.thread().execute(() -> a.connect(B, right.address()));
 
-            // The receiver waits for its driver, then the sender does.
+            // First the receiver waits for the slow driver, and then the sender waits for it.
             letPass(SLOW_MILLIS);
             turn(turns);
             letPass(SLOW_MILLIS);

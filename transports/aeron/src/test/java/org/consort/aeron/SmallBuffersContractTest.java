@@ -7,8 +7,8 @@ import org.consort.testkit.transport.TransportContract;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The contract with buffers so small that nearly every frame is split, moved, needs a larger one or waits for room in
- * the log.
+ * Runs the transport contract with buffers so small that nearly every frame is split, is moved within its buffer, needs
+ * a larger buffer, or waits for space in Aeron's log buffer.
  */
 @Tag("full")
 class SmallBuffersContractTest extends TransportContract {

@@ -40,8 +40,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * An attacker between two members who sees, repeats, changes and makes datagrams. At each level the node survives and
- * the link works again. Where links are protected, nothing that the attacker made is ever delivered.
+ * Simulates an attacker between two members who reads, replays, modifies and forges datagrams. At each security level,
+ * the node survives and the link recovers. On a protected link, no forged frame is ever delivered.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "it binds 127.0.0.2")
 class WireAttackTest {
@@ -68,8 +68,8 @@ class WireAttackTest {
     private int said;
 
     /**
-     * The proxies have the victim's port, at another address of the loopback network: so the handshake need not be
-     * changed.
+     * Starts the proxies on the same port as the victim, but on another loopback address, so that the handshake does
+     * not need to be rewritten.
      */
     @BeforeEach
     void listen() throws IOException {
@@ -116,7 +116,7 @@ class WireAttackTest {
         return transport.open(new ChannelRequest("g", self, 10_000, 50_000_000), recorder);
     }
 
-    /** Waits until one more frame arrives, over the current link or the next one. */
+    /** Keeps sending a new text until it arrives, over either the current link or a new link. */
     private void offerText() {
         String text = PAYLOAD + " " + ++said;
         Nodes.until("'" + text + "' arrives", () -> {
@@ -129,7 +129,7 @@ class WireAttackTest {
         return ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Checks that only what a sent was delivered. */
+    /** Asserts that only frames that member a sent were delivered. */
     private void nothingForged() {
         for (String text : atB.texts()) {
             assertTrue(text.startsWith(PAYLOAD), text);
@@ -142,14 +142,14 @@ class WireAttackTest {
                         == HeaderFlyweight.HDR_TYPE_DATA;
     }
 
-    /** The last datagram with data that was sent to the victim. */
+    /** Returns a copy of the last data datagram that was sent to the victim. */
     private byte[] recorded() {
         List<byte[]> all =
                 proxy.captured().stream().filter(WireAttackTest::carriesData).toList();
         return all.get(all.size() - 1).clone();
     }
 
-    /** A message that fits right behind the last one, in its stream and session. */
+    /** Returns a forged datagram that directly follows the last captured datagram, in the same stream and session. */
     private byte[] next(byte[] payload) {
         byte[] last = recorded();
         byte[] datagram = new byte[BitUtil.align(DataHeaderFlyweight.HEADER_LENGTH + payload.length, 32)];
@@ -224,7 +224,8 @@ class WireAttackTest {
         proxy.send(next(frame("retreat")));
         if (level == Level.NONE) {
             Nodes.until("it is taken for a's", () -> atB.texts().contains("retreat"));
-            // Now the log has this message where a's next one would be: the group gives such a link up.
+            // The forged message now occupies the position of member a's next message in Aeron's log. Reconnect, as the
+            // group would do with such a link.
             a.thread().execute(() -> {
                 a.disconnect(B);
                 a.connect(B, control.address());
@@ -296,7 +297,7 @@ class WireAttackTest {
         }
         offerText();
         nothingForged();
-        // One forged position is bad enough to break the link: its log is removed once the next link is up.
+        // One of the forged offsets breaks the link. That link's log buffer is removed once the next link is up.
         Nodes.until("no log is left of the flood", () -> Nodes.counter(victim, "driver.bytes") == before);
         assertEquals(1, Nodes.counter(victim, "driver.starts"));
     }

@@ -21,21 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The open channels of one transport, by group name. Incoming connections look up their group here, and a transport
- * that closes says goodbye on all channels at once. Thread-safe.
+ * The open channels of one transport, by group name. Incoming connections look up their group here, and a closing
+ * transport uses it to send goodbye messages on all channels at once. Thread-safe.
  */
 public final class ChannelRegistry<C extends GroupChannel> {
 
     private static final int FRAME_LIMIT_BYTES = 64 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(ChannelRegistry.class);
-    /** Added to the timeout for goodbyes: closing sockets takes no longer than this. */
+    /** The margin that is added to the timeout for goodbye messages, to allow time for closing the sockets. */
     private static final long MARGIN_MILLIS = 2000;
 
     private final LinkSettings settings;
     private final Map<String, C> groups = new ConcurrentHashMap<>();
     private final Set<GroupChannel> leaving = ConcurrentHashMap.newKeySet();
-    /** All channels whose thread may still be referenced. */
+    /** Weak references to all channels, including closed channels, whose group thread may still be in use. */
     private final Set<GroupChannel> channels =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
@@ -51,7 +51,10 @@ public final class ChannelRegistry<C extends GroupChannel> {
         return Optional.ofNullable(groups.get(name));
     }
 
-    /** Hands a crash report to its group. Returns false if the group is not here, or accepts no more reports now. */
+    /**
+     * Passes a crash report to its group. Returns false if the group has no channel on this transport, or its queue of
+     * reports is full.
+     */
     public boolean accept(CrashReport report) {
         return find(report.group()).map(channel -> channel.accept(report)).orElse(false);
     }
@@ -64,8 +67,8 @@ public final class ChannelRegistry<C extends GroupChannel> {
     /**
      * Opens a channel.
      *
-     * @param address of the transport, for messages
-     * @throws IllegalArgumentException if the request cannot be met; says why
+     * @param address the address of the transport, for error messages
+     * @throws IllegalArgumentException if the request cannot be met; the message gives the reason
      * @throws IllegalStateException if the group has a channel already, or the transport is closed
      */
     public synchronized C open(ChannelRequest request, String address, Supplier<C> factory) {
@@ -79,7 +82,8 @@ public final class ChannelRegistry<C extends GroupChannel> {
         }
         C channel = factory.get();
         channel.begin();
-        // Connections find the channel only from here on, so the handler gets the channel before any link.
+        // Publish the channel only after it has begun, so that the handler's opened() is called before any link is
+        // reported.
         groups.put(request.group(), channel);
         channels.add(channel);
         return channel;
@@ -98,14 +102,19 @@ public final class ChannelRegistry<C extends GroupChannel> {
         }
     }
 
-    /** Connections no longer find the group. Closing the transport still waits for it. */
+    /**
+     * Removes a closing channel, so that incoming connections no longer find its group. Closing the transport still
+     * waits for the channel to finish.
+     */
     void leave(GroupChannel channel) {
         leaving.add(channel);
         groups.remove(channel.request().group(), channel);
         channel.closeFuture().thenRun(() -> leaving.remove(channel));
     }
 
-    /** Forgets all channels on the event loop of this one, and returns those that were open. */
+    /**
+     * Removes all channels that share the event loop of a hung channel, and returns the channels that were still open.
+     */
     synchronized List<GroupChannel> abandon(GroupChannel hung) {
         hung.retireLoop();
         leaving.removeIf(channel -> channel.loop().equals(hung.loop()));
@@ -116,14 +125,17 @@ public final class ChannelRegistry<C extends GroupChannel> {
         return lost;
     }
 
-    /** Refuses new channels from now on. Returns false if it did so already. */
+    /** Refuses new channels from now on. Returns false if the registry was already closed. */
     public synchronized boolean close() {
         boolean first = !closed;
         closed = true;
         return first;
     }
 
-    /** Says goodbye in all groups at once and waits for the peers, up to a timeout. Call it before the port closes. */
+    /**
+     * Sends goodbye messages in all groups at once, and waits for the peers to acknowledge them, up to a timeout. Call
+     * this method before the port closes.
+     */
     public void goodbye(String address) {
         List<CompletableFuture<Void>> goodbyes = new ArrayList<>();
         Set<GroupChannel> all = new HashSet<>(groups.values());

@@ -5,14 +5,14 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.GroupThread;
 
 /**
- * Hands crash reports to a group's handler, on the group's thread. Anybody who can reach the port can send reports, and
- * the handler may have to check a signature for each. So a report keeps its place in the queue for a second after it
- * was handed over, which limits both their number and their rate. The limit is high, since unauthenticated clients
- * could otherwise fill the queue, and delay the report of a member.
+ * Passes crash reports to a group's handler on the group's thread, with a rate limit. Anybody who can reach the port
+ * can send reports, and the handler may have to check a signature for each report. So a report keeps its slot in the
+ * queue for one second after it has been handled, which limits both the number and the rate of reports. The limit is
+ * high, because unauthenticated clients could otherwise fill the queue, and delay a genuine report.
  */
 final class CrashReportQueue {
 
-    /** The maximum number of reports that wait, and of those handed over within a second. */
+    /** The maximum total number of reports that are waiting or were handled within the last second. */
     static final int LIMIT = 1_000;
 
     private static final long SECOND_NANOS = 1_000_000_000;
@@ -25,7 +25,7 @@ final class CrashReportQueue {
     /**
      * Creates an empty queue.
      *
-     * @param thread runs on this event loop
+     * @param thread the group's thread, which must run on the given event loop
      */
     CrashReportQueue(GroupThread thread, LinkEventLoop loop, ChannelHandler handler) {
         this.thread = thread;

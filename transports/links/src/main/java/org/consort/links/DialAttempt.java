@@ -11,41 +11,47 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
  */
 public interface DialAttempt {
 
-    /** Starts the attempt. The outcome may be called before this returns. */
+    /** Starts the attempt. The outcome callback may be called before this method returns. */
     void start();
 
-    /** Makes the attempt, before it starts, use an address that was resolved earlier. Returns this attempt. */
+    /**
+     * Makes the attempt use an address that was resolved earlier. Must be called before the attempt starts. Returns
+     * this attempt.
+     */
     default DialAttempt at(InetSocketAddress resolved) {
         return this;
     }
 
-    /** Cancels the attempt. The outcome is not called. */
+    /** Cancels the attempt. The outcome callback is not called. */
     void cancel();
 
     /**
-     * The result of the attempt. {@link #onAccepted} or {@link #failed} is called, once and on the loop, unless the
-     * attempt was cancelled.
+     * The callbacks that receive the result of an attempt. Unless the attempt is cancelled, either {@link #onAccepted}
+     * or {@link #failed} is called exactly once, on the event loop.
      */
     interface Outcome {
-        /** The address is resolved, and the attempt starts to connect. */
+        /** Called when the address has been resolved, and the attempt starts to connect. */
         default void connecting(InetSocketAddress to) {}
 
-        /** The peer's kernel has accepted the connection. If the attempt is cancelled now, it sends nothing. */
+        /**
+         * Called when the peer's kernel has accepted the connection. If the attempt is cancelled during this call, it
+         * sends nothing.
+         */
         default void connected() {}
 
-        /** A member accepted. The connection belongs to the callee from now on. */
+        /** Called when a member has accepted the handshake. The callee owns the connection from now on. */
         void onAccepted(DialedConnection connection, MemberId who);
 
-        /** No member accepted, or not the expected one. */
+        /** Called when no member has accepted the handshake, or a different member than expected has responded. */
         void failed(ConnectFailure refusal, Optional<MemberId> who, String why);
     }
 
-    /** A connection to a member that accepted. One of these methods must be called, once. */
+    /** A connection to a member that has accepted the handshake. Exactly one of its methods must be called, once. */
     interface DialedConnection {
         /** Turns the connection into a link, which is not started yet. */
         OutboundLink link(OutboundLink.Owner owner);
 
-        /** Closes the connection: only the response was needed. */
+        /** Closes the connection without creating a link. Used when only the handshake response was needed. */
         void part();
     }
 }

@@ -17,10 +17,12 @@ public record Endpoint(String host, int port) {
     private static final Pattern IPV4 =
             Pattern.compile("(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])){3}");
 
-    /** The longest text, in characters; a host name has at most 253. */
+    /** The maximum length of an endpoint's text, in characters. A host name has at most 253 characters. */
     public static final int TEXT_LIMIT = 262;
 
-    /** Parses such a text; empty if it does not have this form. */
+    /**
+     * Parses a text of the form {@code host:port} or {@code [host]:port}. Returns empty if the text has neither form.
+     */
     public static Optional<Endpoint> parse(String text) {
         int colon = text.lastIndexOf(':');
         if (colon <= 0 || text.length() > TEXT_LIMIT) {

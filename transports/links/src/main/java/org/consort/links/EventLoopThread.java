@@ -5,8 +5,8 @@ import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Presents an event loop as the thread of one group. Tasks go straight to the loop, and one {@link Work#burstEnd}
- * follows everything that the loop does for the group in one iteration.
+ * Adapts an event loop to the {@code GroupThread} interface of one group. Tasks are passed directly to the loop, and
+ * {@link Work#burstEnd} is called once after all the work that the loop does for the group in one iteration.
  */
 final class EventLoopThread implements GroupThread {
 
@@ -18,7 +18,7 @@ final class EventLoopThread implements GroupThread {
 
         void deadline(long nowNanos);
 
-        /** Runs on another thread. */
+        /** Abandons the hung event loop. Unlike the other methods, this method is called on another thread. */
         void abandon();
     }
 
@@ -57,8 +57,8 @@ final class EventLoopThread implements GroupThread {
     }
 
     /**
-     * Rejects new tasks from now on: a task that submits itself again would keep the loop from ending. Callable from
-     * any thread.
+     * Rejects new tasks from now on, because a task that keeps resubmitting itself would prevent the loop from ending.
+     * May be called from any thread.
      */
     void stop() {
         stopped = true;
@@ -77,7 +77,7 @@ final class EventLoopThread implements GroupThread {
     @Override
     public void wakeAt(long nanos) {
         wakeAtNanos = nanos;
-        // A later time needs no new timer: when the current one fires, it is set again.
+        // A later deadline needs no new timer, because the current timer reschedules itself when it fires early.
         boolean sooner = timer == null || nanos - armedAtNanos < 0;
         if (nanos != Long.MAX_VALUE && sooner) {
             arm();
@@ -96,7 +96,8 @@ final class EventLoopThread implements GroupThread {
     }
 
     private void endBurst() {
-        // What burstEnd itself does is sent with it, and needs no further call.
+        // Clear the flag only afterwards. Frames that burstEnd itself offers are sent as part of this burst, and need
+        // no further call.
         work.burstEnd();
         burstOpen = false;
     }

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says goodbye on all links of a group, in both directions, so that no peer takes the closed port for a crash. Waits
- * for the acknowledgements, up to a timeout.
+ * Closes all links of a group gracefully, in both directions. It sends a goodbye message on each link, so that no peer
+ * mistakes the closed port for a crash, and waits for the acknowledgements, up to a timeout.
  */
 final class GoodbyeRound {
 
@@ -33,7 +33,7 @@ final class GoodbyeRound {
         }
     }
 
-    /** Starts, and runs the task when all links are closed. */
+    /** Sends the goodbye messages, and runs the task when all links are closed. */
     void whenDone(Runnable next) {
         done = next;
         waiting = 1 + outbound.size() + inbound.size();

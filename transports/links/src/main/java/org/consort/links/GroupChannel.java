@@ -18,8 +18,8 @@ import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channel of one group, on one event loop: its peers, its links in both directions and its thread. A transport
- * implements how to dial, and adds the links that other members dial.
+ * The base class for a transport's channel. It manages one group's peers, its links in both directions and its thread,
+ * all on one event loop. A subclass implements dialling, and adds the incoming links that other members dial.
  */
 public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
@@ -36,12 +36,12 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     private boolean closed;
 
     /**
-     * What a channel needs from its transport.
+     * The resources that a transport provides to a channel.
      *
      * @param loop the event loop on which its links run
      * @param channels the channels of the transport, notified when this one closes
-     * @param retireLoop gives up the loop because it hangs: no later channel gets it, and closing the transport does
-     *     not wait for it. Runs on another thread
+     * @param retireLoop abandons the loop because it hangs, so that no later channel is assigned to it, and closing the
+     *     transport does not wait for it. Runs on another thread
      */
     public record Resources(
             LinkEventLoop loop,
@@ -89,24 +89,24 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     /**
-     * Creates an attempt, which is not started yet.
+     * Creates a connection attempt, without starting it.
      *
-     * @param expected the member to link to; empty to ask which member is there
+     * @param expected the member to which a link is wanted; empty to only find out which member listens at the address
      */
     protected abstract DialAttempt dial(String to, Optional<MemberId> expected, DialAttempt.Outcome outcome);
 
     /**
-     * Frames a crash report as the first message of a connection, and signs it if the transport has certificates. Empty
-     * if the transport does not listen on a TCP port. Callable from any thread.
+     * Encodes a crash report as the first message of a connection, and signs it if the transport has certificates.
+     * Returns empty if the transport does not listen on a TCP port. May be called from any thread.
      */
     protected Optional<byte[]> frameReport(CrashReport report) {
         return Optional.empty();
     }
 
     /**
-     * Why the channel can't take another link from a member; empty if it can.
+     * Returns the reason why the channel can't accept another incoming link, or empty if it can.
      *
-     * @param inboundLinks how many such links it has, including those that are not up yet
+     * @param inboundLinks the number of incoming links that the channel has, including links that are not up yet
      */
     protected final Optional<Rejection> refusal(int inboundLinks) {
         if (closed) {
@@ -122,13 +122,13 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         context.retireLoop().run();
     }
 
-    /** Runs first on the channel's thread, right before the handler's first call. */
+    /** Called on the channel's thread when the channel opens, immediately before the first call of the handler. */
     protected void onOpening() {}
 
-    /** The channel is closing; the goodbyes follow. */
+    /** Called when the channel starts to close, before the goodbye messages are sent. */
     protected void onClosing() {}
 
-    /** The channel and all its links are closed. */
+    /** Called when the channel and all its links have been closed. */
     protected void onClosed() {}
 
     /** Starts the channel: calls the handler for the first time. Called once, from any thread. */
@@ -144,7 +144,10 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         return request;
     }
 
-    /** Completes on the loop when the channel and all its links are closed. Callable from any thread. */
+    /**
+     * Returns a future that completes on the event loop when the channel and all its links are closed. May be called
+     * from any thread.
+     */
     public final CompletableFuture<Void> closeFuture() {
         return gone;
     }
@@ -159,7 +162,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         return context.loop();
     }
 
-    /** The transport is closed: the thread rejects new tasks. Callable from any thread. */
+    /** Makes the channel's thread reject new tasks, because the transport is closed. May be called from any thread. */
     final void stop() {
         thread.stop();
     }
@@ -169,7 +172,10 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         return thread;
     }
 
-    /** Must be called after any work for the group: its burst ends with the loop's iteration. */
+    /**
+     * Schedules the end of the group's burst for the end of the loop's current iteration. Must be called after any work
+     * for the group.
+     */
     protected final void scheduleBurstEnd() {
         thread.scheduleBurstEnd();
     }
@@ -223,7 +229,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         attempt.start();
     }
 
-    /** Reports to the group what an address answered. */
+    /** Reports the result of a greeting, which asks which member listens at an address, to the group's handler. */
     private final class Greeting implements DialAttempt.Outcome {
         private final String to;
         private @Nullable DialAttempt attempt;
@@ -318,14 +324,17 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
         return frameReport(new CrashReport(request.group(), request.self(), content));
     }
 
-    /** With a guard, the content includes a proof. */
+    /**
+     * Returns the maximum size of a crash report's content. If the channel has an authenticator, the content also
+     * includes a proof.
+     */
     private int reportLimitBytes() {
         return REPORT_LIMIT_BYTES + (request.authenticator().isPresent() ? LinkAuthenticator.TOKEN_LIMIT : 0);
     }
 
     /**
-     * Hands a crash report to the group. Returns false if it is too long, or if there are too many. Callable from any
-     * thread.
+     * Passes a crash report to the group. Returns false if the report is too long, or if there are too many reports.
+     * May be called from any thread.
      */
     final boolean accept(CrashReport report) {
         return report.content().length <= reportLimitBytes() && reports.offer(report);
@@ -339,7 +348,8 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     @Override
     public final CompletableFuture<Void> releaseSlabs() {
         CompletableFuture<Void> done = new CompletableFuture<>();
-        // Not within a call of frame(). A closed link releases what it holds one iteration later.
+        // Defer the work by two iterations. It must not run within a call of frame(), and a closed link releases its
+        // slabs only one iteration later.
         loop().execute(() -> loop().execute(() -> {
             peers.values().forEach(LinkPeer::releaseSlabs);
             new SendDrain(peers.values(), context.settings().goodbyeMillis(), loop())
@@ -372,8 +382,8 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
     }
 
     /**
-     * A later incarnation of a member has dialled this node. Dials the earlier ones: what answers there proves them
-     * dead, or alive.
+     * Dials all earlier incarnations of a member, after a later incarnation has dialled this node. The response at an
+     * earlier incarnation's address proves whether that incarnation is dead or alive.
      */
     protected final void proveOlderIncarnations(MemberId later) {
         for (LinkPeer peer : peers.values()) {

@@ -10,8 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Wraps the group's handler. Once the channel is closed, the handler is not called any more. An exception that it
- * throws is logged and counted, and does not break the link, which other frames need.
+ * A wrapper that protects the channel from the group's handler. Once the channel is closed, the handler is not called
+ * any more. An exception from the handler is logged and counted, and does not break the link, which is still needed for
+ * other frames.
  */
 final class GuardedHandler implements ChannelHandler {
 
@@ -33,7 +34,8 @@ final class GuardedHandler implements ChannelHandler {
     }
 
     /**
-     * Runs a task or a handler call. Every exception ends here, so that a bug affects its group and not the event loop.
+     * Runs a task or a handler call, and catches every exception, so that a bug affects only its own group and not the
+     * event loop.
      */
     void guard(Runnable call) {
         try {
@@ -88,7 +90,7 @@ final class GuardedHandler implements ChannelHandler {
         if (!open) {
             return;
         }
-        // The hot path: no lambda.
+        // This is the hot path, so it avoids allocating a lambda.
         try {
             handler.frame(from, slab, offset, length);
         } catch (Exception | Error e) {
@@ -126,8 +128,8 @@ final class GuardedHandler implements ChannelHandler {
     }
 
     /**
-     * Calls that follow a crash, often the first of their kind. No lambda here: linking one would delay the surviving
-     * members.
+     * Forwards the handler calls that follow a crash. This method uses no lambda, because these calls often run for the
+     * first time after a crash, and linking a lambda would delay the failover.
      */
     private void lost(MemberId peer, String why, @Nullable CrashEvidence evidence, boolean inbound) {
         if (!open) {

@@ -5,24 +5,24 @@ import org.consort.MemberId;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** A link from another member, which sends frames to this node. */
+/** The receiving end of a one-way link, on which another member sends frames to this node. */
 public interface InboundLink {
 
-    /** Receives the frames. Called on the loop. */
+    /** Receives the frames and events of an inbound link. All methods are called on the event loop. */
     interface Owner {
-        /** The link is up: frames may follow. */
+        /** Called when the link is up. Frames may follow. */
         void established(InboundLink link);
 
-        /** A frame was received. The slab is borrowed. */
+        /** Called when a frame has been received. The slab is borrowed for the call. */
         void frame(MemberId from, Slab slab, int offset, int length);
 
-        /** All frames that were received at once have been delivered. */
+        /** Called when all frames of one read have been delivered. */
         void burstEnd();
 
-        /** The peer said goodbye; the link will break soon. */
+        /** Called when the peer has sent a goodbye message. The link will close soon. */
         void goodbye(InboundLink link);
 
-        /** The link was up, and broke. */
+        /** Called when a link that was up has broken. */
         void onBroken(InboundLink link, String why);
     }
 
@@ -33,19 +33,21 @@ public interface InboundLink {
     MemberId from();
 
     /**
-     * Counts how often data was received. If it is the same in a later iteration of the loop, nothing is left to read.
+     * Returns the number of reads that have returned data. If the number is unchanged in a later iteration of the loop,
+     * nothing is left to read.
      */
     long reads();
 
     /**
-     * Receives further data into memory that no delivered frame still holds. Must not be called within
-     * {@link Owner#frame}. The default suits a link that gives each frame a slab of its own.
+     * Switches to new memory for further data, so that the link no longer shares a slab with any delivered frame. Must
+     * not be called within {@link Owner#frame}. The default implementation does nothing, which suits a link that gives
+     * each frame its own slab.
      */
     default void releaseSlabs() {}
 
     /**
-     * Asks the peer to stop sending, and ignores what still arrives. The link breaks when the peer has acknowledged.
-     * The owner is not notified.
+     * Sends a goodbye message that asks the peer to stop sending, and ignores any frames that still arrive. The link
+     * closes when the peer has acknowledged the message. The owner is not notified.
      */
     void sendGoodbye(Runnable whenGone);
 

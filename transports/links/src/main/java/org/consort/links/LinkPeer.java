@@ -12,12 +12,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a group knows of one incarnation of another member: the link to it, the link from it, and whether there is
- * evidence of its crash.
+ * A channel's state for one incarnation of another member: the outgoing link, the incoming link, and any evidence that
+ * the member has crashed.
  *
- * <p>A refused connection is evidence of a crash only if the process held the port before. So a link must have been up,
- * must have broken without goodbye, and no link may be up in the other direction. Both kinds of evidence are reported
- * only after everything that the dead member sent has been read.
+ * <p>A refused connection is evidence of a crash only if the process is known to have held the port before. So a link
+ * must have been up, it must have broken without a goodbye message, and no link may be up in the other direction. Both
+ * kinds of evidence, a closed port and a new incarnation, are reported only after everything that the dead member sent
+ * has been read.
  */
 final class LinkPeer implements Reconnector.Owner {
 
@@ -32,7 +33,10 @@ final class LinkPeer implements Reconnector.Owner {
     private @Nullable InboundLink inbound;
     private @Nullable OutboundLink outbound;
     private @Nullable ConnectFailure lastRefusal;
-    /** The first few reasons why attempts have failed since the last link. Each is logged. */
+    /**
+     * The first few distinct reasons why connection attempts have failed since the last link was up. Each reason is
+     * logged once.
+     */
     private final Set<String> reasons = new HashSet<>();
 
     private boolean wasConnected;
@@ -76,14 +80,14 @@ final class LinkPeer implements Reconnector.Owner {
         return reconnector == null && inbound == null;
     }
 
-    /** Receives further data into memory that no delivered frame still holds. */
+    /** Makes the incoming link switch to new memory, so that it no longer shares a slab with any delivered frame. */
     void releaseSlabs() {
         if (inbound != null) {
             inbound.releaseSlabs();
         }
     }
 
-    /** Marks the link to the member for {@link #flush}. Returns false if it was marked already. */
+    /** Marks the outgoing link as needing a {@link #flush}. Returns false if it was already marked. */
     boolean markDirty() {
         boolean first = !dirty;
         dirty = true;
@@ -98,7 +102,7 @@ final class LinkPeer implements Reconnector.Owner {
         }
     }
 
-    /** Frames were offered to the link to the member. */
+    /** Notifies the stall detection that frames were offered to the outgoing link. */
     void sent() {
         if (reconnector != null) {
             reconnector.sent();
@@ -111,7 +115,7 @@ final class LinkPeer implements Reconnector.Owner {
         reasons.clear();
     }
 
-    /** Stops dialling, and returns the outgoing link if there is one. This peer no longer refers to it. */
+    /** Stops dialling, and returns the outgoing link if there is one. The caller owns the link from now on. */
     @Nullable
     OutboundLink giveUpOutbound() {
         OutboundLink last = reconnector == null ? null : reconnector.stop();
@@ -187,10 +191,10 @@ final class LinkPeer implements Reconnector.Owner {
     }
 
     /**
-     * A later incarnation answers. The last frames of the earlier one may still wait to be read, and the evidence must
-     * follow them. So it is reported when the link from the earlier incarnation has broken, or when nothing was
-     * received on that link between two such answers. In the second case the machine died, and the link will never
-     * break by itself.
+     * Reports the crash of this peer after a later incarnation has answered at its address. The last frames of the
+     * earlier incarnation may still be waiting to be read, and the evidence must follow them. So the crash is reported
+     * when the incoming link from the earlier incarnation has broken, or when nothing was received on that link between
+     * two such answers. In the second case the peer's machine has died, and the link would never break by itself.
      */
     private void onLaterIncarnation() {
         InboundLink last = inbound;
@@ -213,7 +217,7 @@ final class LinkPeer implements Reconnector.Owner {
         }
     }
 
-    /** The link from this member is up. It replaces the previous one, if there is one. */
+    /** Registers a new incoming link from this peer, which replaces the previous link if there is one. */
     void inboundUp(InboundLink link) {
         if (inbound != null) {
             inbound.drop();
@@ -230,7 +234,7 @@ final class LinkPeer implements Reconnector.Owner {
         shared.thread().scheduleBurstEnd();
     }
 
-    /** Breaks the link from this member, which sent something that it should not have sent. */
+    /** Closes the incoming link from this peer, because the peer has sent invalid data. */
     void cut(InboundLink link, String why) {
         if (inbound == link) {
             link.drop();
@@ -242,7 +246,7 @@ final class LinkPeer implements Reconnector.Owner {
         goodbye = true;
     }
 
-    /** The link from this member broke. */
+    /** Handles a break of the incoming link from this peer. */
     void inboundDown(InboundLink link, String why) {
         if (inbound != link) {
             return;

@@ -7,8 +7,8 @@ import org.consort.spi.Settings;
 /**
  * The settings that all transports have in common, validated. See docs/reference/transports.md.
  *
- * @param transport its type, for messages
- * @param bind the address to listen on; port 0 for any free one
+ * @param transport the transport's type, for error messages
+ * @param bind the address to listen on; port 0 selects any free port
  * @param advertised the address that other nodes dial; empty for the bound address
  * @param handshakeMillis timeout for a connecting node to identify itself, and for a dialled node to answer
  * @param goodbyeMillis how long closing waits for the peers' acknowledgement
@@ -22,7 +22,7 @@ public record LinkSettings(
         int goodbyeMillis,
         boolean crashEvidence) {
 
-    /** The maximum number of links into one group. */
+    /** The maximum number of incoming links of one group. */
     public static final int LINKS_LIMIT = 1024;
 
     private static final int LOCAL_HANDSHAKE_MILLIS = 2000;
@@ -30,7 +30,7 @@ public record LinkSettings(
     private static final List<String> KNOWN =
             List.of("bind", "port", "advertised", "handshake.ms", "goodbye.ms", "crash.evidence");
 
-    /** The names of these settings and of those that only one transport has. */
+    /** Returns the names of the common settings, followed by the given names of a transport's own settings. */
     public static List<String> with(List<String> own) {
         List<String> all = new ArrayList<>(KNOWN);
         all.addAll(own);
@@ -38,11 +38,11 @@ public record LinkSettings(
     }
 
     /**
-     * Reads and validates these settings. Does not look for unknown names.
+     * Reads and validates the common settings. Does not check for unknown names.
      *
      * @param port the default port
      * @param handshakeMillis the default of {@code handshake.ms}
-     * @throws IllegalArgumentException for an invalid setting; says what to do
+     * @throws IllegalArgumentException for an invalid setting; the message explains what to do
      */
     public static LinkSettings read(String transport, Settings settings, int port, int handshakeMillis) {
         return new LinkSettings(
@@ -59,7 +59,7 @@ public record LinkSettings(
      * no meaning then.
      *
      * @param own the names of the settings that only this transport has
-     * @throws IllegalArgumentException for an unknown or invalid setting; says what to do
+     * @throws IllegalArgumentException for an unknown or invalid setting; the message explains what to do
      */
     public static LinkSettings local(String transport, Settings settings, String... own) {
         List<String> known = new ArrayList<>(with(List.of(own)));
@@ -108,7 +108,7 @@ public record LinkSettings(
         return Endpoint.parse(advertised).isPresent() ? advertised : advertised + ":" + boundPort;
     }
 
-    /** Why the port could not be bound, and what to do. */
+    /** Returns an error message that explains why the port could not be bound, and what to do. */
     public String cannotListen(Throwable cause) {
         String reason = NetworkErrors.describe(cause);
         String remedy = reason.contains("in use")

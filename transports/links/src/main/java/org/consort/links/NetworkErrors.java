@@ -4,7 +4,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.util.Locale;
 
-/** Explains network exceptions. */
+/** Classifies network exceptions, and turns them into readable messages. */
 public final class NetworkErrors {
 
     private static final int MAX_CAUSES = 8;
@@ -14,21 +14,27 @@ public final class NetworkErrors {
     private NetworkErrors() {}
 
     /**
-     * Makes a text safe to log: replaces characters that are not printable, and cuts off a long text. Use it for
-     * whatever quotes a peer. For example, the JDK's errors quote parts of an invalid certificate.
+     * Makes a text safe to log: replaces characters that are not printable, and truncates a long text. Use it for any
+     * text that may contain data from a peer. For example, the JDK's errors quote parts of an invalid certificate.
      */
     public static String printable(String text) {
         String cut = text.length() > TEXT_LIMIT_CHARS ? text.substring(0, TEXT_LIMIT_CHARS) + " ..." : text;
         return cut.replaceAll("\\p{C}", "?");
     }
 
-    /** True if the other machine answered that nothing listens on the port. Nothing weaker counts as proof. */
+    /**
+     * Returns true if the connection was actively refused, which means that nothing listens on the port. Weaker signs,
+     * such as a timeout, do not count as proof.
+     */
     public static boolean refused(Throwable cause) {
         return cause instanceof ConnectException
                 && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("refused");
     }
 
-    /** The exception's message, or its class name if it has none, and what its root cause adds to that. */
+    /**
+     * Returns the exception's message, or its class name if it has no message. The message of the root cause is
+     * appended unless it is already included.
+     */
     public static String describe(Throwable failure) {
         String message = message(failure);
         String root = "";
@@ -45,7 +51,8 @@ public final class NetworkErrors {
         if (message == null || message.isBlank()) {
             return cause.getClass().getSimpleName();
         }
-        // Netty adds the address to a message that may be missing.
+        // Netty appends the address to the original message, which results in the prefix "null: " if there was no
+        // message.
         String missing = "null: ";
         if (!message.startsWith(missing)) {
             return message;

@@ -5,7 +5,7 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** A link to another member, to which this node sends frames. */
+/** The sending end of a one-way link, on which this node sends frames to another member. */
 public interface OutboundLink {
 
     /**
@@ -13,19 +13,19 @@ public interface OutboundLink {
      * of the link.
      */
     interface Owner {
-        /** The link is up, and accepts frames from now on. */
+        /** Called when the link is up. It accepts frames from now on. */
         void established(OutboundLink link);
 
-        /** The link could not be established. */
+        /** Called when the link could not be established. */
         void failed(OutboundLink link, String why);
 
-        /** The link was up, and broke. */
+        /** Called when a link that was up has broken. */
         void onBroken(OutboundLink link, String why, boolean goodbye);
 
-        /** The peer reports that it has received more data. */
+        /** Called when the peer reports that it has received more data. */
         void progressed(OutboundLink link);
 
-        /** There is room again after an offer was BUSY. */
+        /** Called when the link has room again after an offer has returned BUSY. */
         void writable();
     }
 
@@ -35,7 +35,10 @@ public interface OutboundLink {
     /** Starts the link. The owner is notified when it is up, or if it could not be established. */
     void begin();
 
-    /** Accepts a frame. Its bytes are copied, or its slabs held, when this returns. */
+    /**
+     * Offers a frame for sending. By the time this method returns, the link has copied an accepted frame's bytes or
+     * retained its slabs.
+     */
     Offer offer(Frame frame);
 
     /** True if an offer would be accepted. */
@@ -44,14 +47,18 @@ public interface OutboundLink {
     /** Sends everything that was offered. */
     void flush();
 
-    /** Sends everything, and runs the task when no slab is held any more. The default suits a link that copies. */
+    /**
+     * Sends all queued data, and runs the task when the link no longer holds any slab. The default implementation suits
+     * a link that copies the frames.
+     */
     default void whenDrained(Runnable done) {
         flush();
         done.run();
     }
 
     /**
-     * Sends what is queued, then goodbye. The link breaks when the peer has acknowledged. The owner is not notified.
+     * Sends the queued data, followed by a goodbye message. The link closes when the peer has acknowledged the message.
+     * The owner is not notified.
      */
     void sendGoodbye(Runnable whenGone);
 
@@ -59,8 +66,8 @@ public interface OutboundLink {
     void breakLink(String why);
 
     /**
-     * Like {@link #breakLink}, but resets the connection: an orderly close would wait behind the data that is stuck in
-     * it.
+     * Like {@link #breakLink}, but resets the connection, because an orderly close would have to wait behind the data
+     * that is stuck in the connection.
      */
     default void abort(String why) {
         breakLink(why);

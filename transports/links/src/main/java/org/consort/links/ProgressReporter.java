@@ -3,8 +3,9 @@ package org.consort.links;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells the dialling end of a link that its data arrives, so that its {@link StallDetector} stays quiet. Every read is
- * followed by a report, but there is at most one report per interval. Belongs to the link's event loop.
+ * Sends progress reports to the dialling end of a link to confirm that its data is arriving, so that the
+ * {@link StallDetector} at that end does not replace the link. Every read is followed by a report, but at most one
+ * report is sent per interval. Must be used only on the link's event loop.
  */
 public final class ProgressReporter {
 
@@ -27,7 +28,7 @@ public final class ProgressReporter {
         this.send = send;
     }
 
-    /** Data was read from the link. */
+    /** Records that data was read from the link, and sends or schedules a report. */
     public void received() {
         if (isScheduled) {
             return;

@@ -17,12 +17,12 @@ public final class RateLimitedLog {
     private final AtomicLong periodStart = new AtomicLong(System.nanoTime());
     private final AtomicInteger lines = new AtomicInteger();
 
-    /** Writes to this logger. */
+    /** Creates a rate limiter that writes to the given logger. */
     public RateLimitedLog(Logger log) {
         this.log = log;
     }
 
-    /** Logs what happened, and who caused it. */
+    /** Logs a warning about an event and the client that caused it, unless the rate limit has been reached. */
     public void warn(String what, Object from) {
         long start = periodStart.get();
         long now = System.nanoTime();

@@ -9,15 +9,16 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maintains a link to one member at one address. Dials at once, and again after each probe interval, until it is
- * stopped. After a link broke it dials at once and then a few times quickly: the kernel of a peer that died may close
- * its port a moment after its links.
+ * Maintains the outgoing link to one member at one address. It dials immediately, and again after each probe interval,
+ * until it is stopped. After a link has broken, it dials immediately and then a few more times in quick succession,
+ * because the kernel of a dead peer may close the listening port a moment after the links.
  */
 final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
 
     private static final long[] QUICK_MILLIS = {1, 2, 4, 8, 16};
     /**
-     * If more links than this in a row break soon after they came up, quick dialling stops: the cause may be permanent.
+     * If more than this many consecutive links break soon after they came up, the quick retries stop, because the cause
+     * may be permanent.
      */
     private static final int SHORT_LIVED_LINKS_LIMIT = 3;
 
@@ -36,7 +37,10 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     private final TransportCounters counters;
     private final Target target;
     private final Owner owner;
-    /** Created in advance: linking the method reference when a link breaks would delay those that wait for evidence. */
+    /**
+     * The task that dials. It is created in advance, because linking the method reference when a link breaks would
+     * delay the detection of a crash.
+     */
     private final Runnable dial = this::dialNow;
 
     private final StallDetector stalls;
@@ -66,12 +70,15 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
         this.stalls = new StallDetector(thread.loop(), this::probe, this::abort);
     }
 
-    /** Frames were offered to the link. */
+    /** Notifies the stall detector that frames were offered to the link. */
     void sent() {
         stalls.sent();
     }
 
-    /** A probe does not look the name up again: the name server may be slow, or name another machine by now. */
+    /**
+     * Creates a probe connection to the address that was resolved earlier. The host name is not looked up again,
+     * because the name server may be slow, or may now return another machine's address.
+     */
     private DialAttempt probe(DialAttempt.Outcome outcome) {
         DialAttempt probe = target.dial().apply(outcome);
         return resolved == null ? probe : probe.at(resolved);
@@ -95,13 +102,18 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
         next = thread.loop().schedule(dial, 0);
     }
 
-    /** Dials soon, and a few more times quickly if that fails: something happened to the peer. */
+    /**
+     * Dials soon, and retries a few times in quick succession if that fails. Used when there is a sign that the peer
+     * may have crashed or restarted.
+     */
     void dialEagerly() {
         quickTries = 0;
         dialSoon();
     }
 
-    /** Continues to dial, but not quickly: it is known what happened to the peer. */
+    /**
+     * Continues to dial at the normal interval, without quick retries. Used once the peer's crash has been detected.
+     */
     void reconnectSlowly() {
         if (next != null) {
             next.cancel();
@@ -184,7 +196,8 @@ final class Reconnector implements DialAttempt.Outcome, OutboundLink.Owner {
     public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
         attempt = null;
         if (!stopped && refusal == ConnectFailure.SILENT && thread.nowNanos() - dialledNanos >= target.probeNanos()) {
-            // The attempt itself took the interval. The network may come back during a further pause.
+            // The attempt itself has already taken a whole probe interval, so retry immediately. A further pause would
+            // only delay the reconnection when the network recovers.
             dialSoon();
         } else {
             dialLater();

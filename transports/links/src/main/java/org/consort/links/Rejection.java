@@ -5,20 +5,23 @@ import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
- * Why a dialling node gets no link.
+ * The reason why this node refuses a link to a dialling node.
  *
- * @param self this node's member of the group, if there is one and the dialling node may know it
+ * @param self this node's identity in the group, if it has one and may reveal it to the dialling node
  * @param why a human-readable explanation
  */
 public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String why) {
 
-    /** This node is not in that group. */
+    /** Returns the rejection for a group that this node is not in. */
     public static Rejection unknownGroup(String group) {
         return new Rejection(
                 ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node is not in group '" + group + "'");
     }
 
-    /** The dialling node has failed authentication, or the two nodes accept no common security level. */
+    /**
+     * Returns the rejection for a dialling node that has failed authentication, or that has no security level in common
+     * with this node.
+     */
     public static Rejection denied() {
         return new Rejection(
                 ConnectFailure.DENIED,
@@ -26,17 +29,17 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
                 "the node is in the group, but at another security level, or it does not trust the connecting node");
     }
 
-    /** The request was accepted, but the group's channel has closed meanwhile. */
+    /** Returns the rejection for a valid request whose group's channel has closed in the meantime. */
     public static Rejection late() {
         return new Rejection(ConnectFailure.NO_SUCH_GROUP, Optional.empty(), "the node has left the group");
     }
 
-    /** The group has too many links. */
+    /** Returns the rejection for a group that already has too many links. */
     public static Rejection tooManyLinks(MemberId self) {
         return new Rejection(ConnectFailure.SILENT, Optional.of(self), "the group has too many links");
     }
 
-    /** The dialling node uses another major version of the wire format. */
+    /** Returns the rejection for a dialling node that uses another major version of the wire format. */
     public static Rejection versions(String ours, String theirs) {
         return new Rejection(
                 ConnectFailure.INCOMPATIBLE,
@@ -45,9 +48,10 @@ public record Rejection(ConnectFailure refusal, Optional<MemberId> self, String 
     }
 
     /**
-     * Checks a request; empty if it is accepted.
+     * Checks the member identities in a request. Returns the rejection, or empty if the request is accepted.
      *
-     * @param expected the member that it wants a link to; empty if it only asks which member is here
+     * @param expected the member to which the dialling node wants a link; empty if it only asks which member listens
+     *     here
      */
     public static Optional<Rejection> checkIdentity(MemberId self, MemberId from, Optional<MemberId> expected) {
         if (from.equals(self)) {

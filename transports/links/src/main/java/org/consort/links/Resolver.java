@@ -24,7 +24,7 @@ public final class Resolver implements AutoCloseable {
     private static final long END_MILLIS = 1000;
 
     private final ThreadPoolExecutor thread;
-    /** The threads that were started last. An idle thread ends by itself. */
+    /** The most recently started resolver threads, which {@code close} waits for. An idle thread ends by itself. */
     private final Queue<Thread> threads = new ConcurrentLinkedQueue<>();
 
     /** Creates a resolver whose thread has this name. The thread starts when it is needed. */
@@ -40,10 +40,10 @@ public final class Resolver implements AutoCloseable {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Receives the result. Both are called on the loop. */
+    /** The callbacks that receive the result of a lookup. Both are called on the event loop. */
     public record Answer(Consumer<InetSocketAddress> found, Consumer<String> unknown) {}
 
-    /** Answers at once if the host is an IP address, otherwise later. */
+    /** Resolves an endpoint. The callback is called immediately if the host is an IP address, and otherwise later. */
     public void resolve(Endpoint endpoint, Executor loop, Answer answer) {
         Optional<InetAddress> number = endpoint.number();
         if (number.isPresent()) {
@@ -66,12 +66,15 @@ public final class Resolver implements AutoCloseable {
                 loop.execute(() -> answer.found.accept(address));
             }
         } catch (RejectedExecutionException e) {
-            // The transport closed meanwhile: nobody waits for the answer.
+            // The transport has closed in the meantime, so nobody is waiting for the result.
             thread.purge();
         }
     }
 
-    /** Waits for the thread to end, but only briefly if a name server does not answer: the thread is a daemon. */
+    /**
+     * Stops the thread, and waits for it to end. If a name server does not answer, this method waits only briefly,
+     * which is safe because the thread is a daemon.
+     */
     @Override
     public void close() {
         thread.shutdownNow();

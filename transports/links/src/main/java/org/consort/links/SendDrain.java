@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Waits until all outgoing links of a group have sent what they hold. A link that does not do so within the timeout for
- * goodbyes is broken.
+ * Waits until all outgoing links of a group have sent their queued data. A link that does not finish within the timeout
+ * for goodbye messages is closed.
  */
 final class SendDrain {
 
@@ -28,7 +28,7 @@ final class SendDrain {
         }
     }
 
-    /** Starts, and runs the task when nothing is held any more. */
+    /** Starts to drain the links, and runs the task when no link holds a slab any more. */
     void whenDone(Runnable next) {
         done = next;
         waiting = 1 + links.size();
@@ -41,7 +41,7 @@ final class SendDrain {
 
     private void countDown() {
         if (--waiting == 0) {
-            // A link that broke releases its memory one iteration later.
+            // Defer the task, because a link that has broken releases its memory one iteration later.
             loop.execute(() -> loop.execute(done));
         }
     }

@@ -11,13 +11,17 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt that does not wait for the kernel to repeat a lost SYN, which takes a second. While no connection is
- * established, it starts further attempts beside the first. The first one that connects continues alone, so the peer
- * gets one handshake. Earlier attempts are not cancelled before that: the network may only be slow.
+ * A connection attempt that does not wait for the kernel to retransmit a lost SYN, which takes a second. As long as no
+ * connection is established, it starts further attempts in parallel with the first. The first attempt that connects
+ * continues alone, so the peer receives only one handshake. Earlier attempts are not cancelled until then, because the
+ * network may merely be slow.
  */
 final class StaggeredDial implements DialAttempt {
 
-    /** An attempt starts at every second tick, so that the loop has looked at its sockets even after a long pause. */
+    /**
+     * The interval of the timer. A new attempt starts only at every second tick, so that the loop has polled its
+     * sockets in between, even after a long pause.
+     */
     static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     static final int ATTEMPT_LIMIT = 5;

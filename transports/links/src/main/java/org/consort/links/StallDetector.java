@@ -11,14 +11,14 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a link has to be replaced after a network failure. TCP doubles the pause between retransmissions, so an
- * old connection can stay silent for as long again as the failure lasted.
+ * Decides when a link has to be replaced after a network failure. TCP doubles the pause between retransmissions, so
+ * after the network has recovered, an old connection can stay silent for as long as the failure itself lasted.
  *
- * <p>A link is stalled if data was sent and the peer reports no progress. The detector then sends probes: connections
- * that are closed as soon as they are established. The peer's kernel answers them even if its process is paused, and a
- * slow network answers them late but in order. In both cases the link stays. It is given up if probes are lost, or if
- * the stall outlasts {@link #ANSWER_LIMIT} answers: a path that drops only large packets looks like a paused peer
- * forever.
+ * <p>A link is stalled if data was sent and the peer reports no progress. The detector then sends probes, which are
+ * connections that are closed as soon as they are established. The peer's kernel answers probes even if the peer's
+ * process is paused, and a slow network answers them late but in order. In both cases the link is kept. The link is
+ * abandoned if probes are lost, or if the stall continues after {@link #ANSWER_LIMIT} answered probes. The second limit
+ * is needed because a path that drops only large packets would look like a paused peer forever.
  *
  * <p>Time is counted in probes, so a pause of this process does not count against the peer.
  */
@@ -28,15 +28,24 @@ final class StallDetector {
 
     static final long PROBE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** Probes wait in the backlog of a paused peer's port, and must not fill it. */
+    /**
+     * The interval between probes while the peer appears to be paused. It is long because probes queue in the accept
+     * backlog of a paused peer's port, and must not fill that backlog.
+     */
     static final long PAUSED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Congestion loses single probes. After a shorter failure, TCP itself retransmits soon enough. */
+    /**
+     * The number of consecutive lost probes that indicates a network failure. Congestion loses only single probes, and
+     * after a shorter failure, TCP itself retransmits soon enough.
+     */
     static final int LOST_LIMIT = 3;
 
     static final int PROBE_LIMIT = 20;
 
-    /** About ten seconds. The handshake of a new link then shows whether large packets arrive. */
+    /**
+     * The number of answered probes, about ten seconds' worth, after which a link without progress is abandoned. The
+     * handshake of a new link then shows whether large packets get through.
+     */
     static final int ANSWER_LIMIT = 10;
 
     private final LinkEventLoop loop;
@@ -44,7 +53,7 @@ final class StallDetector {
     private final Consumer<String> giveUp;
     private final Runnable tick = this::tick;
 
-    /** The probes since the link stalled or a probe was answered, the oldest first. */
+    /** The probes that were sent since the link stalled or since a probe was last answered, oldest first. */
     private final List<DialAttempt> probes = new ArrayList<>();
 
     private LinkEventLoop.@Nullable ScheduledTask timer;
@@ -59,7 +68,7 @@ final class StallDetector {
      * Creates a detector.
      *
      * @param probe creates an attempt to the link's address, which is not started yet
-     * @param giveUp breaks the link for this reason
+     * @param giveUp is called with a reason to break the link
      */
     StallDetector(LinkEventLoop loop, Function<DialAttempt.Outcome, DialAttempt> probe, Consumer<String> giveUp) {
         this.loop = loop;
@@ -67,7 +76,7 @@ final class StallDetector {
         this.giveUp = giveUp;
     }
 
-    /** Data was sent on the link. */
+    /** Starts the stall timer, unless it is already running. Called when data was sent on the link. */
     void sent() {
         if (timer == null) {
             timer = loop.schedule(tick, STALL_NANOS);
@@ -75,8 +84,8 @@ final class StallDetector {
     }
 
     /**
-     * The peer has reported progress. After a network failure, the first report may be an old one that was
-     * retransmitted, so it takes a second one to end the stall.
+     * Handles a progress report from the peer. After a network failure, the first report may be an old report that was
+     * retransmitted, so a second report is needed to end the stall.
      */
     void progressed() {
         if (probes.size() < LOST_LIMIT || (progressAt > 0 && progressAt < probes.size())) {
@@ -86,7 +95,7 @@ final class StallDetector {
         }
     }
 
-    /** Forgets what was sent, and cancels all probes. */
+    /** Stops the stall timer, and cancels all probes. */
     void reset() {
         if (timer != null) {
             timer.cancel();
@@ -146,7 +155,10 @@ final class StallDetector {
             throw new IllegalStateException("a probe is cancelled before its handshake");
         }
 
-        /** A refusal shows only that the network works. A regular attempt determines the member's state. */
+        /**
+         * Treats a refused connection as an answered probe, because it shows that the network works. Whether the member
+         * is alive is determined by a regular connection attempt.
+         */
         @Override
         public void failed(ConnectFailure refusal, Optional<MemberId> who, String why) {
             if (refusal == ConnectFailure.NOBODY) {

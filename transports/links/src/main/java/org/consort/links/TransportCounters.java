@@ -43,7 +43,7 @@ public class TransportCounters {
         bytesOut.add(bytes);
     }
 
-    /** All counters, by the names of the statistics. */
+    /** Returns the values of all counters as named statistics. */
     public final Statistics read() {
         Statistics.Builder all = Statistics.builder();
         all.put("frames.in", framesIn.sum());

@@ -25,12 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the transport of one configuration open, and registered as a service whose properties contain its name and its
- * address. If a version of the configuration is invalid, or its transport can't open, the previous one keeps running,
- * and {@code status} reports why.
+ * Manages the transport of one OSGi configuration. It keeps the transport open, and registered as a service whose
+ * properties contain the transport's name and address. If a new version of the configuration is invalid, or its
+ * transport can't be opened, the previous transport keeps running, and the {@code status} command reports why.
  *
- * <p>Two versions of a transport's bundle get the same configuration, but can't share a port. So each publishes a
- * <em>claim</em>, and only the highest version opens the transport. Thread-safe.
+ * <p>Two installed versions of a transport's bundle get the same configuration, but can't share a port. So each bundle
+ * publishes a service as its <em>claim</em> to the configuration, and only the highest bundle version opens the
+ * transport. Thread-safe.
  */
 public final class TransportService implements AutoCloseable {
 
@@ -49,7 +50,10 @@ public final class TransportService implements AutoCloseable {
         OPEN,
         WITHDRAWN;
 
-        /** By name, because the other bundle may have its own copy of this class. */
+        /**
+         * Returns true if the claim is in this state. States are compared by name, because the other bundle may have
+         * its own copy of this class.
+         */
         boolean isStateOf(ServiceReference<?> claim) {
             return name().equals(claim.getProperty(STATE_PROPERTY));
         }
@@ -66,10 +70,11 @@ public final class TransportService implements AutoCloseable {
     private record Running(Version version, Transport transport, ServiceRegistration<Transport> service) {}
 
     /**
-     * A version that has failed in the place of the running one. Each such attempt pauses the groups, so later ones
-     * leave the running transport open.
+     * A version of the configuration that has failed to replace the running version. Each replacement attempt pauses
+     * the groups, so retries of this version leave the running transport open.
      *
-     * @param isExposed whether it has opened, but would have exposed a group
+     * @param isExposed true if the transport could be opened, but would have exposed an unprotected group to other
+     *     machines
      */
     private record Failure(Version version, RuntimeException cause, boolean isExposed) {}
 
@@ -85,7 +90,7 @@ public final class TransportService implements AutoCloseable {
     /**
      * Opens the transport and registers it, or reports why it can't. Call it when the component is activated.
      *
-     * @param properties those of the component
+     * @param properties the properties of the component
      */
     public TransportService(BundleContext context, TransportFactory factory, Map<String, Object> properties) {
         this.context = context;
@@ -107,13 +112,14 @@ public final class TransportService implements AutoCloseable {
         configuration.update(properties);
     }
 
-    /** Unregisters the transport and closes it, with goodbyes. */
+    /** Unregisters the transport and closes it gracefully, which sends goodbye messages to its peers. */
     @Override
     public void close() {
         context.removeServiceListener(whenClaimsChange);
         configuration.close();
         stop();
-        // Listeners are called before a service is unregistered, and might still find the claim.
+        // Mark the claim as withdrawn first, because listeners are called before a service is unregistered, and might
+        // still find the claim.
         claim.setProperties(claimProperties(Claim.WITHDRAWN));
         claim.unregister();
     }
@@ -137,7 +143,7 @@ public final class TransportService implements AutoCloseable {
         return configure(given);
     }
 
-    /** Whether this is the claim of another bundle for the same configuration. */
+    /** Returns true if the service is another bundle's claim to the same configuration. */
     private boolean isRival(ServiceReference<?> service) {
         return pid.equals(service.getProperty(CLAIM_PROPERTY))
                 && !context.getBundle().equals(service.getBundle());
@@ -188,7 +194,10 @@ public final class TransportService implements AutoCloseable {
         }
     }
 
-    /** The previous transport has to release its port first. */
+    /**
+     * Closes the previous transport before it opens the next, because the port has to be released first. Reopens the
+     * previous transport if the next transport fails to open.
+     */
     private void replace(Version previous, Version next) {
         stop();
         try {
@@ -207,7 +216,8 @@ public final class TransportService implements AutoCloseable {
         try {
             return open(next);
         } catch (RuntimeException e) {
-            // This attempt may only have met the running transport.
+            // Prefer the original failure, because this attempt may have failed only because the running transport
+            // holds the port.
             throw failure.map(Failure::cause).orElse(e);
         }
     }
@@ -226,7 +236,10 @@ public final class TransportService implements AutoCloseable {
         return transport;
     }
 
-    /** A group that would refuse to run on this transport if it were exposed. */
+    /**
+     * Returns the name of a group that would refuse to run on this transport if other machines could reach it, or empty
+     * if there is none.
+     */
     private Optional<Object> unprotectedGroup(String transport) {
         return find(OpenGroup.class, "consort.transport.unexposed", transport)
                 .map(group -> group.getProperty("consort.group"));
@@ -274,7 +287,10 @@ public final class TransportService implements AutoCloseable {
         return new Settings("transport " + factory.type(), version.settings);
     }
 
-    /** An empty value counts as not set, as does 0 where it has no meaning. */
+    /**
+     * Returns the settings without those that count as not set: empty values, and the value 0 for settings where it has
+     * no meaning.
+     */
     static Map<String, String> withoutUnset(Map<String, String> given) {
         Map<String, String> settings = new TreeMap<>(given);
         settings.values().removeIf(String::isEmpty);

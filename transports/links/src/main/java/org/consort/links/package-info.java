@@ -1,11 +1,11 @@
 /**
- * The part that all transports have in common: when to dial which member, which links a group has, what proves a crash,
- * how to say goodbye, and the thread that runs all of this. Each transport implements how to dial
- * ({@link org.consort.links.DialAttempt}), and its own links ({@link org.consort.links.OutboundLink},
- * {@link org.consort.links.InboundLink}).
+ * The logic that all transports have in common: dialling and reconnecting, keeping track of a group's links, detecting
+ * crashes, closing links gracefully with goodbye messages, and the thread that runs all of this. Each transport
+ * implements how to dial ({@link org.consort.links.DialAttempt}), and its own links
+ * ({@link org.consort.links.OutboundLink}, {@link org.consort.links.InboundLink}).
  *
- * <p>Read {@link org.consort.links.GroupChannel} first. Classes that do not mention threads belong to the event loop of
- * their group.
+ * <p>Read {@link org.consort.links.GroupChannel} first. Classes that do not mention threads must be used only on the
+ * event loop of their group.
  */
 @NullMarked
 package org.consort.links;

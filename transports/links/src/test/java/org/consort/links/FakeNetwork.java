@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
-/** An event loop in virtual time, and attempts that connect after a round trip unless their SYN is lost. */
+/**
+ * A fake network: an event loop in virtual time, and connection attempts that complete after one round trip unless
+ * their SYN packet is lost.
+ */
 final class FakeNetwork implements LinkEventLoop {
 
     static final long MILLI = 1_000_000;
@@ -63,7 +66,7 @@ final class FakeNetwork implements LinkEventLoop {
         return attempts.stream().filter(attempt -> attempt.isOpen).toList();
     }
 
-    /** Lets time pass without running anything, as when this process is paused. */
+    /** Advances the clock without running any timers, which simulates a pause of this process. */
     void skip(long millis) {
         nowNanos += millis * MILLI;
     }

@@ -13,7 +13,10 @@ class RateLimitedLogTest {
     private final Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
     private final RateLimitedLog log = new RateLimitedLog(new SubstituteLogger("test", events, false));
 
-    /** The JDK's error for an invalid certificate quotes what the client has sent. */
+    /**
+     * Logged text can come from a client: for example, the JDK's error for an invalid certificate quotes what the
+     * client has sent.
+     */
     @Test
     void client_supplied_text_cannot_inject_log_lines_and_is_truncated() {
         log.warn("invalid URI name:a\nERROR forged", "client");

@@ -9,7 +9,10 @@ import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
-/** When a member is dialled. The event loop is a fake that only records the scheduled tasks and their delays. */
+/**
+ * Tests the delays between attempts to reconnect to a member. The event loop is a fake that only records the scheduled
+ * tasks and their delays.
+ */
 class ReconnectorTest {
 
     private static final long PROBE_NANOS = 1_000_000_000;

@@ -9,7 +9,7 @@ import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.junit.jupiter.api.Test;
 
-/** Parallel attempts to connect. */
+/** Tests staggered, parallel connection attempts to one peer. */
 class StaggeredDialTest implements DialAttempt.Outcome {
 
     private final FakeNetwork network = new FakeNetwork();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When a link is given up, and when it stays. */
+/** Tests the conditions under which a link that makes no progress is closed or kept. */
 class StallDetectorTest {
 
     private final FakeNetwork network = new FakeNetwork();

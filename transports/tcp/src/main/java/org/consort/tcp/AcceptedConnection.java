@@ -21,7 +21,7 @@ record AcceptedConnection(
         TransportContext context,
         Optional<LinkAuthenticator.Accepted> exchange) {
 
-    /** The same connection, after its handshake. */
+    /** Returns a copy of this record with the authentication exchange of the completed handshake. */
     AcceptedConnection with(Optional<LinkAuthenticator.Accepted> proven) {
         return new AcceptedConnection(channel, buffer, context, proven);
     }

@@ -16,9 +16,9 @@ import java.security.spec.PSSParameterSpec;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * Signs with this node's private key, and verifies what others have signed with theirs. Thread-safe.
+ * Signs messages with this node's private key, and verifies the signatures of other nodes. Thread-safe.
  *
- * @param certificates this node's key and certificates, and those that it trusts
+ * @param certificates this node's key and certificates, and the certificates that it trusts
  */
 record CertificateIdentity(Certificates certificates) {
 
@@ -27,7 +27,8 @@ record CertificateIdentity(Certificates certificates) {
     /**
      * Signs a message. The message must state its purpose, so that the signature can't be reused for another purpose.
      *
-     * @return the certificate chain and the signature, for {@link #check} at another node; without the message
+     * @return the certificate chain and the signature, for {@link #check} at another node; the message itself is not
+     *     included
      * @throws IllegalArgumentException if the key is of an unknown kind
      */
     byte[] sign(byte[] what) {
@@ -56,8 +57,8 @@ record CertificateIdentity(Certificates certificates) {
     /**
      * Checks a signature of another node.
      *
-     * @param what the message that it must have signed
-     * @param sent the result of {@link #sign} there
+     * @param what the message that the other node must have signed
+     * @param sent the result of {@link #sign} at the other node
      * @throws Denied unless the member of this name has signed the message, with a certificate that is trusted now
      */
     void check(String member, byte[] what, byte[] sent) throws Denied {

@@ -29,8 +29,8 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
  * name is its common name, or one of its alternative names of type DNS. Thread-safe.
  *
  * @param key this node's private key
- * @param chain its certificate, and those that lead to one that others trust
- * @param trust checks the certificates of others
+ * @param chain this node's certificate, followed by the chain to a certificate that other nodes trust
+ * @param trust checks the certificates of other nodes
  */
 record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManager trust) {
 
@@ -47,7 +47,7 @@ record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManage
      * @param keys key store with one private key and its certificates
      * @param trusted key store with the trusted certificates
      * @param password file with the password of both key stores
-     * @throws IllegalArgumentException if the key stores can't be used; says why
+     * @throws IllegalArgumentException if the key stores can't be used; the message gives the reason
      */
     static Certificates read(Path keys, Path trusted, Path password) {
         char[] word = PrivateFile.read(password).strip().toCharArray();
@@ -106,7 +106,7 @@ record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManage
     }
 
     /**
-     * Checks the certificate chain of another node. The node's own certificate is the first.
+     * Checks the certificate chain of another node. That node's own certificate must be the first in the chain.
      *
      * @throws Denied unless the chain is trusted and valid now, and the first certificate belongs to the member
      */
@@ -157,7 +157,7 @@ record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManage
         }
     }
 
-    /** The certificate's subject. Never contains the key. */
+    /** Returns the certificate's subject. The result never contains the private key. */
     @Override
     public String toString() {
         return "certificate of " + chain.get(0).getSubjectX500Principal();

@@ -6,7 +6,7 @@ final class ControlWord {
     private int word;
     private int count;
 
-    /** True if this byte completes the word. */
+    /** Adds the next byte. Returns true if it completes the word. */
     boolean add(byte next) {
         word |= (next & 0xff) << 8 * count;
         return ++count == Integer.BYTES;

@@ -9,12 +9,15 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 
 /**
- * Runs a TLS handshake of the node with itself, in memory. The first one of a process takes a hundred times as long as
- * later ones.
+ * Warms up TLS by running a handshake of this node with itself, in memory. The first handshake of a process takes a
+ * hundred times as long as later handshakes.
  */
 final class HandshakeWarmup {
 
-    /** A handshake takes about 20 turns. One that needs more than this never completes. */
+    /**
+     * The maximum number of steps. A handshake takes about 20 steps, so a handshake that exceeds this limit would never
+     * complete.
+     */
     private static final int TURNS = 200;
 
     private final SSLEngine a;

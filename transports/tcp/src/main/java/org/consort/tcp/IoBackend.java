@@ -21,11 +21,11 @@ import java.util.concurrent.ThreadFactory;
 
 /** The API by which the operating system reports that sockets are ready. */
 enum IoBackend {
-    /** The best one that is available on this machine. */
+    /** Selects the best backend that is available on this machine. */
     AUTO,
-    /** Linux only, through native code. */
+    /** Uses epoll through native code. Available only on Linux. */
     EPOLL,
-    /** Available everywhere. */
+    /** Uses the JDK's NIO selector. Available on all platforms. */
     NIO;
 
     private static final int UNACKNOWLEDGED_MILLIS = 20_000;
@@ -51,20 +51,20 @@ enum IoBackend {
     }
 
     /**
-     * Creates an event loop. Netty 4.1 has them only in groups, so there its global executor outlives the loop by a
-     * second.
+     * Creates an event loop. Netty 4.1 can create event loops only as part of an event loop group, so with that
+     * version, Netty's global executor thread outlives the loop by a second.
      */
-    @SuppressWarnings("deprecation") // Since Netty 4.2.
+    @SuppressWarnings("deprecation") // The event loop group classes are deprecated since Netty 4.2.
     EventLoop newLoop(ThreadFactory threads) {
         if (load("io.netty.channel.SingleThreadIoEventLoop")) {
             return Netty42.newLoop(this, threads);
         }
-        // Only the interface's next() has the same return type in both versions.
+        // Call next() through the interface, because only there does it have the same return type in Netty 4.1 and 4.2.
         EventLoopGroup group = this == EPOLL ? new EpollEventLoopGroup(1, threads) : new NioEventLoopGroup(1, threads);
         return group.next();
     }
 
-    /** Returns false if this version of Netty lacks the class. */
+    /** Loads a class, and returns false if the installed version of Netty does not have it. */
     private static boolean load(String name) {
         try {
             Class.forName(name, true, IoBackend.class.getClassLoader());
@@ -74,14 +74,14 @@ enum IoBackend {
         }
     }
 
-    /** The only code that may use what Netty 4.1 lacks. */
+    /** Isolates all uses of classes that exist in Netty 4.2 but not in Netty 4.1. */
     private static final class Netty42 {
         static EventLoop newLoop(IoBackend io, ThreadFactory threads) {
             return new SingleThreadIoEventLoop(
                     null, threads, io == EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory()) {
                 /**
-                 * Netty ends a loop for good if it has no memory to log an exception, as while another thread fills the
-                 * heap.
+                 * Restarts the loop after an {@code OutOfMemoryError}. Netty ends a loop permanently if it has no
+                 * memory to log an exception, for example while another thread is filling the heap.
                  */
                 @Override
                 protected void run() {
@@ -90,7 +90,7 @@ enum IoBackend {
                             super.run();
                             return;
                         } catch (OutOfMemoryError e) {
-                            // The loop's channels and tasks are intact.
+                            // It is safe to continue, because the loop's channels and tasks are intact.
                         }
                     }
                 }
@@ -99,9 +99,10 @@ enum IoBackend {
     }
 
     /**
-     * Options by which a connection to an unreachable machine ends after about 20 seconds, even if it is idle. With NIO
-     * the system's defaults apply. A dialled connection has no limit on unacknowledged data, because Linux applies that
-     * limit to the full receive window of a paused peer too. The link's own probes tell the two cases apart.
+     * Returns the socket options that end a connection to an unreachable machine after about 20 seconds, even if the
+     * connection is idle. With NIO, the system's defaults apply. A dialled connection has no timeout for unacknowledged
+     * data, because Linux also applies that timeout when the receive window of a paused peer is full. The link's own
+     * probes distinguish an unreachable peer from a paused peer.
      */
     Map<ChannelOption<Integer>, Integer> timeouts(boolean isAccepted) {
         return this == EPOLL

@@ -9,9 +9,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Closes a connection so that the last message arrives. If a socket is closed while the other end still sends, the
- * other end loses what it has not read yet. TLS 1.3 needs this, since a dialling node continues to send before its
- * certificate has been checked.
+ * Closes a connection in two steps, so that the last message reaches the peer. If a socket is closed while the other
+ * end is still sending, the other end loses the data that it has not read yet. TLS 1.3 needs this handler, because a
+ * dialling node continues to send before its certificate has been checked.
  */
 final class LingeringClose extends ChannelDuplexHandler {
 
@@ -21,7 +21,8 @@ final class LingeringClose extends ChannelDuplexHandler {
     /**
      * Creates a handler for one connection.
      *
-     * @param untilNanos until when the other end may take to close, by {@link System#nanoTime}
+     * @param untilNanos the deadline by which the other end must close the connection, as a value of
+     *     {@link System#nanoTime}
      */
     LingeringClose(long untilNanos) {
         this.untilNanos = untilNanos;

@@ -5,7 +5,10 @@ import io.netty.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.consort.links.LinkEventLoop;
 
-/** One of Netty's event loops. Tasks for the end of an iteration run after all tasks that were submitted before. */
+/**
+ * Adapts one of Netty's event loops to the {@code LinkEventLoop} interface. A task for the end of an iteration runs
+ * after all tasks that were submitted before it.
+ */
 record NettyLinkEventLoop(EventLoop events) implements LinkEventLoop {
 
     @Override

@@ -10,14 +10,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The receive buffer of one inbound link. The socket writes straight into a large buffer, and frames are delivered as
- * ranges of it. Only a frame that does not fit at the end of the buffer is moved, to the start of the next one.
+ * ranges of it. Only a frame that does not fit at the end of the buffer is moved, to the start of the next buffer.
  *
- * <p>While nobody else holds the buffer's slab, the buffer is reused from its start. If somebody does, reading
- * continues behind the held data, and a new buffer follows when this one is full.
+ * <p>As long as no other holder retains the buffer's slab, the buffer is reused from its start. Otherwise new data is
+ * read in after the retained data, and a new buffer is allocated when this buffer is full.
  *
  * <p>Netty allocates memory before each read. This class is an allocator so that Netty gets the same buffer each time,
- * retained once more. Until {@link #open} it returns small ordinary buffers, for the handshake. With TLS, the socket
- * reads encrypted data into temporary buffers, and {@link #put} copies the decrypted data to here.
+ * with one more reference. Until {@link #open} it returns small ordinary buffers, for the handshake. With TLS, the
+ * socket reads encrypted data into temporary buffers, and {@link #put} copies the decrypted data into this buffer.
  */
 final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
 
@@ -25,7 +25,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int READS_PER_TURN = 4;
 
     private static final int HANDSHAKE_READ_BYTES = 512;
-    /** Four full TLS records. */
+    /** The size of one read of encrypted data, which is enough for four full TLS records. */
     private static final int SEALED_READ_BYTES = 64 << 10;
 
     private final ByteBufAllocator memory;
@@ -46,23 +46,24 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     /**
-     * From now on data goes to the large buffer.
+     * Switches from the handshake's small buffers to the large receive buffer.
      *
-     * @param overTls whether {@link #put} writes it there, and not the socket
+     * @param overTls true if {@link #put} writes decrypted data into the buffer; false if the socket writes into it
+     *     directly
      */
     void open(boolean overTls) {
         opened = true;
         sealed = overTls;
     }
 
-    /** Copies decrypted data, as far as there is room. There is more room after frames were consumed. */
+    /** Copies as much decrypted data into the buffer as fits. More room becomes available when frames are consumed. */
     void put(ByteBuf unsealed) {
         ByteBuf room = ensureWritable();
         room.writeBytes(unsealed, Math.min(unsealed.readableBytes(), room.writableBytes()));
         room.release();
     }
 
-    /** Releases the buffer. Slabs that others hold stay valid. */
+    /** Releases this object's reference to the buffer. The slab stays valid for other holders. */
     void close() {
         opened = false;
         buffer = null;
@@ -87,7 +88,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         return buffer == null ? 0 : buffer.writerIndex() - start;
     }
 
-    /** The little-endian number at {@link #start}. */
+    /** Returns the little-endian 4-byte integer at {@link #start}. */
     int number() {
         return Objects.requireNonNull(buffer, "nothing was read").getIntLE(start);
     }
@@ -96,12 +97,15 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         start += bytes;
     }
 
-    /** Announces the total length of the message that begins here. The length was checked; 0 if it is not known yet. */
+    /**
+     * Sets the total length of the frame that begins at the first unconsumed byte. The caller must have checked the
+     * length, and passes 0 if it is not known yet.
+     */
     void expect(int bytes) {
         frameBytes = bytes;
     }
 
-    /** The buffer, with room for the next read, and retained once more. */
+    /** Returns the buffer, with room for the next read. The buffer is retained once for the caller. */
     private ByteBuf ensureWritable() {
         ByteBuf current = buffer;
         if (current == null) {
@@ -122,7 +126,8 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
     }
 
     private ByteBuf roll(ByteBuf current, int partial, boolean unshared) {
-        // A very large frame gets its memory as it arrives, because the announced length can't be trusted.
+        // Grow the buffer for a very large frame only as its data arrives, because the announced length can't be
+        // trusted.
         int wanted = Math.min(frameBytes, Math.max(4 * baseBytes, 2 * partial));
         int capacity = Math.max(wanted, baseBytes);
         if (unshared && capacity == current.capacity()) {
@@ -138,7 +143,10 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         return next;
     }
 
-    /** Switches to another buffer if somebody else holds this one. Must not be called within a read. */
+    /**
+     * Switches to a new buffer if another holder has retained the current buffer's slab. Must not be called within a
+     * read.
+     */
     void releaseSlabs() {
         ByteBuf current = buffer;
         if (current == null || slab().holders() == 1) {

@@ -9,12 +9,13 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 
 /**
- * Packs frames into a few large buffers. Small data is copied; large ranges of slabs are passed on between the copies,
- * without copying. The order of the bytes is the order of the calls.
+ * Packs outgoing frames into a few large buffers for the socket. Small data is copied into a shared block, and large
+ * slab ranges are passed to the socket between the copied parts, without copying. The bytes are passed on in the order
+ * of the calls.
  */
 final class SendBuffer {
 
-    /** Below this, copying is cheaper than one more buffer in a gathering write. */
+    /** The size up to which data is copied, because copying is cheaper than one more buffer in a gathering write. */
     static final int COPY_LIMIT_BYTES = 4096;
 
     private static final int BLOCK_BYTES = 128 * 1024;
@@ -26,7 +27,10 @@ final class SendBuffer {
     private ByteBuffer bytes;
     private int written;
 
-    /** Allocates the first block; {@link #free} releases the last one. */
+    /**
+     * Creates a send buffer, and allocates its first block. The caller must call {@link #free} to release the last
+     * block.
+     */
     SendBuffer(ByteBufAllocator memory, Consumer<ByteBuf> out) {
         this.memory = memory;
         this.out = out;
@@ -87,7 +91,10 @@ final class SendBuffer {
         }
     }
 
-    /** Replaces the block. If there is no memory for a new one, the old one stays in use. */
+    /**
+     * Replaces the current block with a new block. Allocates before it releases, so that the old block is still valid
+     * if the allocation throws.
+     */
     private void renew() {
         ByteBuf next = memory.directBuffer(BLOCK_BYTES, BLOCK_BYTES);
         block.release();
@@ -101,7 +108,7 @@ final class SendBuffer {
         return bytes.position() - written;
     }
 
-    /** Passes on what was copied. */
+    /** Passes the bytes that were copied since the last call to the socket. */
     void cut() {
         int waiting = waiting();
         if (waiting > 0) {
@@ -112,9 +119,10 @@ final class SendBuffer {
     }
 
     /**
-     * Reuses the block from its start if all that was passed on has been sent: memory that is in the cache is cheap. A
-     * block that Netty wraps to find leaks, one in 128, is replaced instead. Such a block records the stack trace of
-     * every use, and so keeps the classes on the stack in memory, even those of modules that were updated long ago.
+     * Reuses the block from its start if all of its data has been sent, because memory that is already in the CPU cache
+     * is cheap to write. Netty wraps one block in 128 for leak detection, and such a block is replaced instead. It
+     * records the stack trace of every use, and so would keep the classes on those stacks in memory, even classes of
+     * modules that were updated long ago.
      */
     void rewind() {
         if (block.refCnt() > 1 || waiting() > 0) {

@@ -10,13 +10,16 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * A crash report as nodes with TLS send and accept it: signed with the certificate of the member that has ended. The
- * process that delivers it has no certificate, so it can't use TLS. The body of the message is {@code type 1 | length
- * of the report 2 | report | certificates and signature}.
+ * Signs and verifies the crash reports of nodes that use TLS. A report is signed with the certificate of the crashed
+ * member, because the process that delivers the report has no certificate, and so can't use TLS. The body of the
+ * message is {@code type 1 | length of the report 2 | report | certificates and signature}.
  */
 final class SignedCrashReport {
 
-    /** The longest body. Has room for every chain of certificates that the JVM accepts in a TLS handshake, 32 KiB. */
+    /**
+     * The maximum size of the body. It has room for any certificate chain that the JVM accepts in a TLS handshake,
+     * which is at most 32 KiB.
+     */
     static final int BODY_LIMIT_BYTES = 48 * 1024;
 
     private static final byte[] SIGNED_FOR = "Consort TCP crash report\0".getBytes(StandardCharsets.US_ASCII);
@@ -38,9 +41,9 @@ final class SignedCrashReport {
     }
 
     /**
-     * Decodes the body of a message that reports a crash.
+     * Decodes the body of a signed crash report, and verifies its signature.
      *
-     * @throws Denied unless the member that it names has signed it, with a certificate that is trusted now
+     * @throws Denied unless the report was signed by the member that it names, with a certificate that is trusted now
      */
     static CrashReport verify(CertificateIdentity self, ByteReader body) throws Denied {
         if (body.getByte() != MessageType.SIGNED_CRASH_REPORT) {
@@ -52,7 +55,10 @@ final class SignedCrashReport {
         return report;
     }
 
-    /** Begins with its purpose, since the same key also signs other texts. */
+    /**
+     * Returns the bytes to sign. They begin with a fixed prefix that states their purpose, because the same key also
+     * signs other messages.
+     */
     private static byte[] signedText(byte[] report) {
         return ByteBuffer.allocate(SIGNED_FOR.length + report.length)
                 .put(SIGNED_FOR)

@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import org.consort.spi.Slab;
 
 /**
- * A range of a slab as a buffer for the socket, without copying. Holds the slab until Netty releases the buffer. Netty
- * does so on the group's event loop, whether the write succeeded or failed.
+ * Wraps a range of a slab as a Netty buffer, so that it can be written to the socket without copying. The slab is
+ * retained until Netty releases the buffer. Netty does so on the group's event loop, whether the write succeeded or
+ * failed.
  */
 final class SlabByteBuf extends UnpooledDirectByteBuf {
 

@@ -15,7 +15,7 @@ import org.consort.links.transport.LinkChannel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 
-/** The channel of one group, on one event loop. */
+/** The TCP channel of one group. All of its links run on one Netty event loop. */
 final class TcpChannel extends LinkChannel {
 
     private final TransportContext context;
@@ -54,8 +54,8 @@ final class TcpChannel extends LinkChannel {
     }
 
     /**
-     * Adds a link that another member dialled. Its request has been checked, and its connection is on this event loop
-     * now.
+     * Adds an incoming link that another member has dialled. Its request has already been checked, and its connection
+     * has been moved to this channel's event loop.
      */
     void admit(AcceptedConnection accepted, HandshakeRequest request) {
         Optional<Rejection> refusal = refusal(inboundLinks);

@@ -3,7 +3,10 @@ package org.consort.tcp;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 
-/** The configuration of one TCP transport, for the console. An underscore stands for a dot. */
+/**
+ * The metatype description of the configuration of one TCP transport, for management consoles. An underscore in a
+ * method name stands for a dot in the setting's name.
+ */
 @ObjectClassDefinition(
         name = "Consort transport: TCP",
         description = "One listening port for all groups of this node. See docs/reference/transports.md.")

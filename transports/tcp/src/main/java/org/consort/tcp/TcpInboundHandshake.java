@@ -63,8 +63,8 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
     }
 
     /**
-     * With TLS, the connection's certificate must belong to the member that sent the request. If it does not, the
-     * response reveals nothing about the group, not even whether this node is in it.
+     * Checks that, with TLS, the connection's certificate belongs to the member that sent the request. If it does not,
+     * the response reveals nothing about the group, not even whether this node is in the group.
      */
     @Override
     protected boolean check(HandshakeRequest request) {
@@ -98,8 +98,8 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
     }
 
     /**
-     * The sender is not a node, so it does not use TLS. Where nodes do, the member that has ended must have signed the
-     * report.
+     * Decodes a crash report. The sender of a report is not a node, so it does not use TLS. If the nodes use TLS, the
+     * report must instead be signed by the crashed member.
      */
     @Override
     protected CrashReport decodeReport(ByteReader body) throws LinkAuthenticator.Denied {
@@ -107,8 +107,8 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
     }
 
     /**
-     * Moves the connection from the listener's event loop to the group's. Nothing is read in between: the peer waits
-     * for the response.
+     * Moves the connection from the listener's event loop to the group's event loop. Nothing needs to be read in
+     * between, because the peer is waiting for the response.
      */
     @Override
     protected void link(TcpChannel group, HandshakeRequest request, Optional<LinkAuthenticator.Accepted> exchange) {
@@ -149,7 +149,8 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
             timer = context.executor()
                     .schedule(
                             () -> {
-                                // Netty reports a close later, so the timer may not be cancelled yet.
+                                // The connection may already be closed. Netty reports a close asynchronously, so the
+                                // timer may not have been cancelled yet.
                                 if (context.channel().isActive()) {
                                     timedOut();
                                 }
@@ -178,8 +179,8 @@ final class TcpInboundHandshake extends InboundHandshake<TcpChannel> {
         }
 
         /**
-         * Handles a TLS handshake that failed. If the connection closed in the middle of it, {@link #channelInactive}
-         * counts it.
+         * Handles a failed TLS handshake. If the connection was closed during that handshake, {@link #channelInactive}
+         * counts the failure instead.
          */
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {

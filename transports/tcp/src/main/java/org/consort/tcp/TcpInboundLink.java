@@ -14,7 +14,10 @@ import org.consort.links.NetworkErrors;
 import org.consort.links.ProgressReporter;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** A link from another member that is up: frames come in, and single control words go back. */
+/**
+ * The receiving end of an established TCP link from another member. It receives frames, and sends only single control
+ * words back.
+ */
 final class TcpInboundLink extends ChannelInboundHandlerAdapter implements InboundLink {
 
     private final MemberId from;
@@ -44,7 +47,8 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         this.exchange = accepted.exchange();
         this.overTls = channel.pipeline().get(SslHandler.class) != null;
         this.progress = new ProgressReporter(new NettyLinkEventLoop(channel.eventLoop()), this::reportProgress);
-        // A report to a process that has died fails. Its last frames must still be read.
+        // Do not close the channel when a write fails. A progress report to a dead process fails, but the last frames
+        // of that process must still be read.
         channel.config().setAutoClose(false);
         transportContext.counters().linksIn.increment();
         buffer.open(overTls);
@@ -83,7 +87,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         channel.writeAndFlush(word(WireFormat.GOODBYE));
     }
 
-    /** Reports must not pile up if the peer never reads them. */
+    /** Sends a progress report, unless the socket is full. Reports must not pile up if the peer never reads them. */
     private void reportProgress() {
         if (!leaving && !goodbyeReceived && channel.isActive() && channel.isWritable()) {
             channel.writeAndFlush(word(WireFormat.PROGRESS));
@@ -99,7 +103,8 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         reads++;
         ByteBuf in = (ByteBuf) message;
         try {
-            // Without TLS this is the receive buffer's own memory, and the data is in its place already.
+            // Only decrypted data has to be copied. Without TLS, the message is the receive buffer's own memory, so the
+            // data is already in place.
             while (overTls && in.isReadable() && !gone && !refused) {
                 buffer.put(in);
                 deliverFrames();
@@ -122,7 +127,7 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
         transportContext.counters().bytesIn.add(bytes - buffer.available());
     }
 
-    /** Delivers one frame; false if there is no complete one. */
+    /** Delivers the next frame. Returns false if no complete frame is available. */
     private boolean next() {
         int available = buffer.available();
         if (available < WireFormat.LENGTH_BYTES) {
@@ -168,7 +173,8 @@ final class TcpInboundLink extends ChannelInboundHandlerAdapter implements Inbou
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        // With TLS, an incomplete record may have been received.
+        // With TLS, always count a read, because an incomplete record may have been received without a call of
+        // channelRead.
         reads += overTls ? 1 : 0;
         owner.burstEnd();
         if (reportedReads != reads) {

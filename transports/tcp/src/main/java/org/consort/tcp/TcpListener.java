@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.consort.links.Endpoint;
 
-/** The listening port of the transport. */
+/** Binds the listening port of the transport, and starts a handshake for each accepted connection. */
 final class TcpListener {
 
     private static final int BACKLOG = 1024;
@@ -23,7 +23,7 @@ final class TcpListener {
     private static final int PENDING_HANDSHAKE_LIMIT = 512;
 
     private final TransportContext context;
-    /** Connections with an incomplete handshake, the oldest first. Event loop only. */
+    /** The connections with an incomplete handshake, oldest first. Accessed only on the listener's event loop. */
     private final Set<Channel> pendingHandshakes = new LinkedHashSet<>();
 
     private final Channel channel;
@@ -31,7 +31,7 @@ final class TcpListener {
     /**
      * Binds the port.
      *
-     * @throws UncheckedIOException if it cannot; says which address, and what to do
+     * @throws UncheckedIOException if the port cannot be bound; the message names the address and explains what to do
      */
     TcpListener(TransportContext context, EventLoop loop) {
         this.context = context;
@@ -44,7 +44,8 @@ final class TcpListener {
                 .option(ChannelOption.SO_BACKLOG, BACKLOG)
                 .childOption(ChannelOption.TCP_NODELAY, true)
                 .childOption(ChannelOption.SO_KEEPALIVE, true)
-                // A pool would reserve megabytes for this thread.
+                // Use unpooled buffers for handshakes, because a pool would reserve megabytes for the listener's
+                // thread.
                 .childOption(ChannelOption.ALLOCATOR, UnpooledByteBufAllocator.DEFAULT)
                 .childHandler(new ChannelInitializer<>() {
                     @Override
@@ -67,10 +68,11 @@ final class TcpListener {
 
     private void receive(Channel child) {
         if (pendingHandshakes.size() >= PENDING_HANDSHAKE_LIMIT) {
-            // A member needs some milliseconds. If this refused new connections, silent ones could keep it out.
+            // Evict the oldest pending handshake instead of refusing the new connection. A real member needs only a few
+            // milliseconds, and idle connections could otherwise lock it out.
             Channel oldest = pendingHandshakes.iterator().next();
             pendingHandshakes.remove(oldest);
-            // Netty reports a close later, so this handshake may already have timed out, and been counted.
+            // Netty reports a close asynchronously, so this handshake may already have timed out and been counted.
             if (oldest.isActive()) {
                 context.counters().overLimit.increment();
                 context.clientWarnings()

@@ -25,15 +25,16 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
-/** Dials a node, with or without TLS. */
+/** The dialling side of the handshake of the TCP transport, with or without TLS. */
 final class TcpOutboundHandshake extends OutboundHandshake {
 
     private static final int RESPONSE_READ_BYTES = 256;
 
-    @SuppressWarnings("deprecation") // Netty 4.1 has only this name.
+    // The name of this option is deprecated, but it is the only name that Netty 4.1 has.
+    @SuppressWarnings("deprecation")
     private static final ChannelOption<RecvByteBufAllocator> READ_BUFFERS = ChannelOption.RCVBUF_ALLOCATOR;
 
-    /** TCP itself would try again after ever longer pauses. */
+    /** The connect timeout. It is short, because TCP itself would retry with ever longer pauses. */
     private static final int CONNECT_MILLIS = 1_000;
 
     private final TransportContext transportContext;
@@ -69,7 +70,8 @@ final class TcpOutboundHandshake extends OutboundHandshake {
             if (loop.inEventLoop()) {
                 connected(connected.cause());
             } else {
-                // No socket could be created, so the channel has no loop.
+                // No socket could be created, so the channel has no event loop, and Netty calls this listener on
+                // another thread.
                 loop.execute(() -> connected(connected.cause()));
             }
         });
@@ -135,12 +137,13 @@ final class TcpOutboundHandshake extends OutboundHandshake {
         @Override
         public void channelActive(ChannelHandlerContext context) {
             Channel dialled = context.channel();
-            // Netty may call this before it has returned the channel.
+            // Set the field here too, because Netty may call this method before connect() has returned the channel.
             channel = dialled;
             if (isDone() || !established(dialled.localAddress(), dialled.remoteAddress())) {
                 dialled.close();
             } else if (transportContext.tls().isPresent()) {
-                // Only now, so that a probe costs neither end a TLS handshake.
+                // Add the TLS handler only after the connection is established, so that a probe connection costs
+                // neither end a TLS handshake.
                 dialled.pipeline().addFirst(transportContext.tls().get().dialling(dialled));
             } else {
                 sendRequest(dialled.localAddress(), Integer.MAX_VALUE);

@@ -16,10 +16,16 @@ import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel.Offer;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** A link to another member that is up: frames go out, and single control words come back. */
+/**
+ * The sending end of an established TCP link to another member. It sends frames, and receives only single control
+ * words.
+ */
 final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements OutboundLink {
 
-    /** This much data is passed to the socket without waiting for the end of the burst, so that the peer can begin. */
+    /**
+     * Once this much data is pending, it is flushed to the socket before the end of the burst, so that the peer can
+     * start to process it.
+     */
     private static final int EAGER_BYTES = 512 * 1024;
 
     private static final int CUT_BYTES = 64 * 1024;
@@ -39,9 +45,9 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     private int unflushedBytes;
 
     /**
-     * The accepted connection.
+     * A dialled connection whose handshake the peer has accepted.
      *
-     * @param rest what the peer sent after its response; borrowed until the link starts
+     * @param rest the bytes that the peer sent after its response; borrowed until the link starts
      * @param exchange the exchange that authenticated the peer
      */
     record Connection(Channel channel, ByteBuf rest, Optional<LinkAuthenticator.Dialled> exchange) {}
@@ -85,7 +91,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
             buffer.put(frame.length());
             buffer.put(frame);
         } catch (OutOfMemoryError e) {
-            // A part of the frame may be in the stream already: nothing can follow it.
+            // A part of the frame may already be in the stream, so no further frame can be sent on this link.
             breakLink("no memory for outgoing data: " + e.getMessage());
             return Offer.UNREACHABLE;
         }
@@ -142,7 +148,8 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
         why = reason;
         if (channel.isActive()) {
             channel.config().setOption(ChannelOption.SO_LINGER, 0);
-            // Past the handler for TLS, which would wait until its close_notify is sent.
+            // Close at the first context to bypass the TLS handler, which would wait until its close_notify has been
+            // sent.
             channel.pipeline().firstContext().close();
         }
     }
@@ -202,7 +209,7 @@ final class TcpOutboundLink extends ChannelInboundHandlerAdapter implements Outb
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (busy && channel.isWritable()) {
             busy = false;
-            // Later: this may run within an offer.
+            // Notify the owner later, because this method may be called from within offer().
             channel.eventLoop().execute(() -> {
                 if (!gone && !leaving) {
                     owner.writable();

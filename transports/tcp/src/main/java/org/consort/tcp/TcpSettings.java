@@ -10,7 +10,7 @@ import org.consort.spi.Settings;
  * The settings of one TCP transport, validated. See docs/reference/transports.md.
  *
  * @param links the settings that all transports have in common
- * @param io the API for readiness of sockets, never {@code AUTO}
+ * @param io the I/O backend, never {@code AUTO}
  * @param loops the number of event loops that the groups are distributed over
  * @param queueLimitBytes bytes that may be queued on one link before an offer returns BUSY
  * @param receiveBufferBytes the size of the buffer into which a link reads
@@ -28,7 +28,10 @@ record TcpSettings(
     static final int DEFAULT_PORT = 7800;
 
     private static final int HANDSHAKE_MILLIS = 2000;
-    /** Signatures take time on a busy machine, and an attempt that starts again has to compute them again. */
+    /**
+     * The default handshake timeout with TLS. It is longer because signatures are slow on a busy machine, and a
+     * restarted attempt has to compute them again.
+     */
     private static final int TLS_HANDSHAKE_MILLIS = 10_000;
 
     private static final int MIB = 1 << 20;
@@ -39,7 +42,7 @@ record TcpSettings(
     /**
      * Reads and validates all settings.
      *
-     * @throws IllegalArgumentException for an unknown or invalid setting; says what to do
+     * @throws IllegalArgumentException for an unknown or invalid setting; the message explains what to do
      */
     static TcpSettings read(Settings given) {
         Settings settings = given.allow(KNOWN);

@@ -42,7 +42,8 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
     /**
      * Binds the port.
      *
-     * @throws java.io.UncheckedIOException if it cannot; says which address, and what to do
+     * @throws java.io.UncheckedIOException if the port cannot be bound; the message names the address and explains what
+     *     to do
      */
     TcpTransport(TcpSettings settings) {
         super(settings.links(), WireFormat.HANDSHAKE, new TransportCounters(), name(settings), settings.loops());
@@ -97,8 +98,9 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
     }
 
     /**
-     * A single loop, and not one of Netty's groups of loops: such a group ends through Netty's global executor, whose
-     * thread would outlive the transport by a second. The thread starts when the loop is first used.
+     * Creates a single event loop instead of one of Netty's event loop groups. A group shuts down through Netty's
+     * global executor, whose thread would outlive the transport by a second. The loop's thread starts when the loop is
+     * first used.
      */
     @Override
     protected NettyLinkEventLoop startLoop(String name, Consumer<Thread> started) {
@@ -148,7 +150,8 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
 
     private void stopListeningLoop() {
         stopLoop(listening);
-        // Not the loop's termination future: it completes a moment before the thread ends.
+        // Join the thread instead of waiting for the loop's termination future, which completes a moment before the
+        // thread ends.
         LoopThreads.join(listeningThreads);
     }
 }

@@ -35,15 +35,15 @@ final class Tls {
     /**
      * The TLS contexts for new connections.
      *
-     * @param stamp the stamp of the files that it was read from
+     * @param stamp the modification times and sizes of the files from which the contexts were read
      */
     private record Contexts(Certificates certificates, SslContext dialling, SslContext accepting, String stamp) {}
 
     /**
-     * Reads the files, and runs a handshake with itself, so that the first connection does not have to wait until the
-     * classes are loaded.
+     * Reads the files, and runs a warm-up handshake with itself, so that the first connection does not have to wait
+     * until the classes are loaded.
      *
-     * @throws IllegalArgumentException if the files are not valid; says why
+     * @throws IllegalArgumentException if the files are not valid; the message gives the reason
      */
     Tls(TlsFiles files) {
         this.files = files;
@@ -58,7 +58,7 @@ final class Tls {
     private static Contexts read(TlsFiles files) {
         String stamp = files.stamp();
         Certificates own = files.read();
-        // Fails here, and not when the first crash report is made, if the key is of a kind that can't sign one.
+        // Sign once now, so that an unsupported key type fails here, and not when the first crash report is created.
         new CertificateIdentity(own).sign(new byte[0]);
         X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
         try {
@@ -100,15 +100,15 @@ final class Tls {
     }
 
     /**
-     * Fails unless the certificate of this node names this member.
+     * Checks that this node's certificate names the given member.
      *
-     * @throws IllegalArgumentException with the names that the certificate has
+     * @throws IllegalArgumentException if it does not; the message lists the names in the certificate
      */
     void requireName(MemberId self) {
         contexts.certificates.requireName(self.name());
     }
 
-    /** The present certificates, for signatures outside of connections. */
+    /** Returns the current key and certificates, for signing and verifying messages outside of TLS connections. */
     CertificateIdentity identity() {
         return new CertificateIdentity(contexts.certificates);
     }
@@ -143,7 +143,7 @@ final class Tls {
             throw new Denied("it presented no certificate");
         }
         try {
-            // The TLS handshake has already checked that the certificate leads to a trusted one.
+            // The TLS handshake has already verified the certificate's chain of trust.
             Certificate theirs = tls.engine().getSession().getPeerCertificates()[0];
             Certificates.checkName(member.name(), (X509Certificate) theirs);
         } catch (SSLPeerUnverifiedException e) {
@@ -152,14 +152,16 @@ final class Tls {
     }
 
     /**
-     * Closes at once if data waits to be sent, as a connection without TLS does. Otherwise it announces the end first,
-     * which has no meaning here: a link that ends without our own goodbye counts as broken.
+     * A TLS handler that closes the connection immediately if data is waiting to be sent, as a connection without TLS
+     * does. Otherwise it sends close_notify first. That notification is not needed here, because a link that ends
+     * without Consort's own goodbye message counts as broken anyway.
      */
     private static final class Sealing extends SslHandler {
 
         Sealing(SSLEngine engine) {
             super(engine);
-            // The creator of the connection has one timeout for the whole attempt.
+            // Disable Netty's TLS handshake timeout, because the creator of the connection applies one timeout to the
+            // whole attempt.
             setHandshakeTimeoutMillis(0);
         }
 

@@ -7,12 +7,13 @@ import io.netty.channel.ChannelPipeline;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Looks at the first byte of an accepted connection, which distinguishes TLS from a plain handshake, and then removes
- * itself. So a node that uses one where the other is expected gets an answer that it understands.
+ * Inspects the first byte of an accepted connection to distinguish TLS from a plain handshake, and then removes itself
+ * from the pipeline. A node that uses TLS where it is not expected, or the reverse, thus gets a response that it can
+ * interpret.
  */
 final class TlsDetector extends ChannelInboundHandlerAdapter {
 
-    /** The type of a TLS record that belongs to a handshake. */
+    /** The content type of a TLS handshake record, which is the first byte of a TLS connection. */
     private static final byte TLS = 22;
 
     private final TransportContext transportContext;

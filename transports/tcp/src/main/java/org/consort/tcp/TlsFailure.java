@@ -10,7 +10,7 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 /**
  * Explains an exception of a connection that uses TLS.
  *
- * @param refusal the reason that it counts as
+ * @param refusal the kind of connection failure that the exception is reported as
  * @param why a human-readable explanation
  */
 record TlsFailure(ConnectFailure refusal, String why) {

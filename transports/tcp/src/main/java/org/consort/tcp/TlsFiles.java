@@ -47,7 +47,9 @@ record TlsFiles(Path keystore, Path truststore, Path password) {
         return Certificates.read(keystore, truststore, password);
     }
 
-    /** Changes when one of the files does. */
+    /**
+     * Returns a string with the modification times and sizes of the files, which changes when one of the files changes.
+     */
     String stamp() {
         StringBuilder all = new StringBuilder();
         for (Path each : List.of(keystore, truststore, password)) {

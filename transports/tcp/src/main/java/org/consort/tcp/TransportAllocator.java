@@ -16,7 +16,7 @@ final class TransportAllocator {
     /**
      * Creates a pool.
      *
-     * @param heap whether some of its memory is on the heap: the JVM's TLS is faster there
+     * @param heap true if the pool also provides heap buffers, with which the JVM's TLS implementation is faster
      */
     static PooledByteBufAllocator pool(int arenas, boolean heap) {
         return new PooledByteBufAllocator(

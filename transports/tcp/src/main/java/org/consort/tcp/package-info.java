@@ -3,7 +3,7 @@
  * groups share one listening port, and a handshake names the group.
  *
  * <p>Read {@link org.consort.tcp.TcpTransport} first, then {@link org.consort.tcp.TcpChannel}. Classes that do not
- * mention threads belong to the event loop of their group.
+ * mention threads must be used only on the event loop of their group.
  */
 @NullMarked
 package org.consort.tcp;

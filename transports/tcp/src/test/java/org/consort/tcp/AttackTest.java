@@ -25,7 +25,10 @@ import org.consort.testkit.transport.AttackContract;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Invalid input on the port is counted and does no harm, and a link beside it continues to work. */
+/**
+ * Tests that invalid input on the transport's port is counted and does no harm, and that another link continues to work
+ * meanwhile.
+ */
 @Tag("full")
 class AttackTest extends AttackContract {
 
@@ -68,7 +71,7 @@ class AttackTest extends AttackContract {
         return new HandshakeRequest(group, from, "127.0.0.1:1", Optional.of(to), List.of());
     }
 
-    /** A link that is up, controlled by an attacker. */
+    /** Completes a handshake as the attacker, and returns the socket of the established link. */
     private Socket standing() throws Exception {
         Socket socket = dial();
         send(socket, wire(request("g", new MemberId("evil", 1), B)));

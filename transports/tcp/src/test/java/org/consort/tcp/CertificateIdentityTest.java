@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node is authenticated only if it signs with a trusted certificate for its name. */
+/** Tests that a node is authenticated only if it signs with a trusted certificate that was issued for its name. */
 class CertificateIdentityTest {
 
     private static final byte[] WHAT = {1, 2, 3};

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** When close returns, nothing of the transport is left: no thread, no socket, no buffer. */
+/** Tests that a closed transport leaves no threads, sockets or buffers behind. */
 class CleanCloseTest extends CleanCloseContract {
 
     @TempDir

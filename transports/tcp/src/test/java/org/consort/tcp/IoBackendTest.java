@@ -9,7 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class IoBackendTest {
 
-    /** There is no memory to log it either. */
+    /**
+     * An {@code OutOfMemoryError} that cannot even be logged: its {@code getMessage} throws another such error, as if
+     * the heap were still full.
+     */
     private static final class HeapFull extends OutOfMemoryError {
         private static final long serialVersionUID = 1L;
 

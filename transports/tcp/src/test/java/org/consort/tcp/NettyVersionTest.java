@@ -6,7 +6,10 @@ import io.netty.util.Version;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The full tier repeats the contracts with another class path. */
+/**
+ * Checks that the intended Netty version is on the class path. The full test tier runs the contract tests a second time
+ * with another Netty version.
+ */
 class NettyVersionTest {
 
     @Test

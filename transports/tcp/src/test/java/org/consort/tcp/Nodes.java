@@ -9,7 +9,7 @@ import org.consort.spi.Settings;
 import org.consort.testkit.transport.Await;
 import org.consort.testkit.transport.RecordingHandler;
 
-/** Transports and handlers for tests of what only this transport has. */
+/** Creates transports and handlers for the TCP-specific tests. */
 final class Nodes {
 
     static final Await AWAIT = Await.real(20_000);
@@ -22,7 +22,7 @@ final class Nodes {
         return new TcpTransport(TcpSettings.read(new Settings("transport tcp", all)));
     }
 
-    /** The settings of a node with these keys that trusts this authority. */
+    /** Returns the TLS settings of a node that has the given key store and trusts the given authority. */
     static Map<String, String> tls(Authority authority, Path keys) {
         return Map.of(
                 "tls.keystore", keys.toString(),

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.consort.certificates.Authority;
 
-/** The JDK's TLS sockets, for a client or server that may send anything. */
+/** Creates plain JDK TLS sockets, with which a test can act as a client or server that sends arbitrary bytes. */
 final class RawTls {
 
     private RawTls() {}
@@ -47,7 +47,10 @@ final class RawTls {
         return store;
     }
 
-    /** Dials a port of this machine with the certificate of this name; without a certificate if the name is empty. */
+    /**
+     * Connects to a loopback port with the certificate for the given name, or without a certificate if the name is
+     * empty.
+     */
     static SSLSocket dial(int port, Authority authority, String name) throws IOException {
         SSLSocket socket = (SSLSocket)
                 context(authority, name).getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
@@ -55,7 +58,7 @@ final class RawTls {
         return socket;
     }
 
-    /** Listens with the certificate of this name. */
+    /** Opens a server socket that presents the certificate for the given name. */
     static SSLServerSocket listen(Authority authority, String name) throws IOException {
         return (SSLServerSocket) context(authority, name)
                 .getServerSocketFactory()

@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An attacker on the network between members of a protected group, or one that dials them, learns nothing and does no
- * lasting harm to a link.
+ * Tests that an attacker who intercepts the traffic of a protected group, or who connects to its members, learns
+ * nothing and does no lasting harm to a link.
  */
 @Tag("full")
 class SecureLinkAttackTest {
@@ -64,7 +64,7 @@ class SecureLinkAttackTest {
         return transport.open(new ChannelRequest("g", self, FRAME_LIMIT, 50_000_000), recorder);
     }
 
-    /** A link from a to b through the proxy. */
+    /** Opens an encrypted link from member a to member b through the proxy, and returns a's channel. */
     private Channel encrypted() {
         return link(
                 SecureTransports.encrypted(friend, SECRET),
@@ -88,7 +88,7 @@ class SecureLinkAttackTest {
         assertEquals(PAYLOAD, atB.texts().get(frames - 1));
     }
 
-    /** Everything that is received until the other side closes. */
+    /** Returns all bytes that the socket receives until the peer closes the connection. */
     private static byte[] rest(Socket socket) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         try {
@@ -118,7 +118,10 @@ class SecureLinkAttackTest {
         assertFalse(all.contains(A.name()) || all.contains(B.name()), all);
     }
 
-    /** One of the first two messages that a sent: its handshake (0), or its proof (1). */
+    /**
+     * Returns one of the first two captured messages from member a: its handshake request (index 0) or its proof (index
+     * 1).
+     */
     private byte[] recorded(int index) {
         ByteBuffer all = ByteBuffer.wrap(TcpProxy.text(proxy.captured()).getBytes(StandardCharsets.ISO_8859_1))
                 .order(ByteOrder.LITTLE_ENDIAN);
@@ -131,7 +134,10 @@ class SecureLinkAttackTest {
         return message;
     }
 
-    /** An attacker's connection that repeated a's handshake and received a challenge. */
+    /**
+     * Connects as an attacker, replays member a's handshake request, and returns the socket after the challenge has
+     * arrived.
+     */
     private Socket challenged() throws IOException {
         Socket socket = ForeignProcess.dial(victim.address());
         socket.getOutputStream().write(recorded(0));

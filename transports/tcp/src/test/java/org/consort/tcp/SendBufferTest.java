@@ -55,7 +55,7 @@ class SendBufferTest {
         assertEquals(0, memory.given.refCnt());
     }
 
-    /** Allocates blocks until it is out of memory. */
+    /** An allocator that throws {@code OutOfMemoryError} while {@code isOut} is set. */
     private static final class Memory extends PooledByteBufAllocator {
         boolean isOut;
         ByteBuf given = Unpooled.EMPTY_BUFFER;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On a port with TLS, only a member itself can report that it has ended. */
+/** Tests that a port with TLS accepts a crash report only if it was signed by the member that it is about. */
 class SignedCrashReportTest {
 
     private static final MemberId A = new MemberId("a", 1);
@@ -55,14 +55,14 @@ class SignedCrashReportTest {
         return transport.open(new ChannelRequest("g", self, 10_000, 50_000_000), handler);
     }
 
-    /** The crash report that a makes on a transport with these settings. */
+    /** Returns the crash report that member a creates on a transport with the given settings. */
     private static byte[] report(Map<String, String> settings, byte[] content) {
         try (TcpTransport transport = Nodes.open(settings)) {
             return open(transport, A, Nodes.recorder()).crashReport(content).orElseThrow();
         }
     }
 
-    /** A crash report of a that somebody has signed with these keys. */
+    /** Returns a crash report about member a that is signed with the given keys, which need not be a's keys. */
     private static byte[] signedWith(Authority by, Path keys) {
         CertificateIdentity identity = new CertificateIdentity(Certificates.read(keys, by.trusted(), by.password()));
         byte[] plain = report(Map.of(), CONTENT);
@@ -154,7 +154,8 @@ class SignedCrashReportTest {
             accepted(old);
 
             Authority next = new Authority(folder.resolve("next"), "next");
-            // The trust store first: a node that has its new certificate then has that, too.
+            // Replace the trust store first, so that a node that has loaded its new certificate has also loaded the new
+            // trust store.
             replace(next.trusted());
             replace(next.member("a", as -> as.notAfter(LATER)));
             replace(next.member("b", as -> as.notAfter(LATER)));

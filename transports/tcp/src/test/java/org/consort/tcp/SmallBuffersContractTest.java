@@ -5,7 +5,10 @@ import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.testkit.transport.TransportContract;
 
-/** The contract with buffers so small that nearly every frame is split, moved or needs a larger one. */
+/**
+ * Runs the transport contract with buffers so small that nearly every frame is split, is moved within its buffer, or
+ * needs a larger buffer.
+ */
 class SmallBuffersContractTest extends TransportContract {
 
     @Override

@@ -103,7 +103,7 @@ class TlsAttackTest {
         return transport.open(new ChannelRequest(GROUP, self, 10_000, 50_000_000), recorder);
     }
 
-    /** Checks that the link from before is still up. */
+    /** Asserts that the link established during set-up is still up and delivers a frame. */
     private void assertLinkIsUp() {
         int frames = atB.frames().size() + 1;
         a.thread()
@@ -130,7 +130,7 @@ class TlsAttackTest {
         }
     }
 
-    /** Checks that an attacker's node that claims to be a is denied. */
+    /** Asserts that the given attacker's transport, which claims to be member a, is denied. */
     private void denied(TcpTransport stranger) {
         RecordingHandler heard = Nodes.recorder();
         try (stranger) {
@@ -229,7 +229,10 @@ class TlsAttackTest {
         assertEquals(0, atA.count("greeted"));
     }
 
-    /** The explanation is logged, and it quotes the certificate. */
+    /**
+     * The reason for a denial is logged, and it quotes the peer's certificate. A line break in it would let the peer
+     * forge a log line.
+     */
     @Test
     void server_certificate_cannot_inject_a_line_break_into_the_reason_for_a_denial() throws IOException {
         authority.member("forger", as -> as.subject("CN=mallory\\0AERROR forged"));
@@ -317,7 +320,7 @@ class TlsAttackTest {
         for (int i = 0; i < sockets.length; i++) {
             sockets[i] = ForeignProcess.dial(victim.address());
             if (i == 0) {
-                // This one is slow; the others are silent.
+                // The first client sends a partial handshake. All other clients send nothing.
                 sockets[i].getOutputStream().write(new byte[] {22, 3, 1, 2, 0, 1});
             }
         }

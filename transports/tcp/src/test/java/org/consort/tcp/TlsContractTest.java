@@ -12,7 +12,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The whole contract of a transport, over mutual TLS. */
+/** Runs the complete transport contract over mutual TLS. */
 @Tag("full")
 class TlsContractTest extends TransportContract {
 
@@ -21,7 +21,7 @@ class TlsContractTest extends TransportContract {
 
     private static Map<String, String> settings = Map.of();
 
-    /** One certificate for all members in the contract's tests. */
+    /** Creates one certificate that is valid for all member names that the contract tests use. */
     @BeforeAll
     static void certify() {
         Authority authority = new Authority(folder, "authority");

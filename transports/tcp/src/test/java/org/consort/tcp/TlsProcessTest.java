@@ -8,10 +8,10 @@ import org.consort.spi.transport.Transport;
 import org.consort.testkit.transport.ProcessContract;
 import org.junit.jupiter.api.BeforeAll;
 
-/** Crashes are proven over TLS as they are without it. */
+/** Runs the multi-process contract tests over TLS, to check that crashes are detected just as they are without TLS. */
 class TlsProcessTest extends ProcessContract {
 
-    /** The child processes find it, too. */
+    /** The folder for the certificates. It has a fixed path so that the child processes can find it too. */
     private static final Path FOLDER = Path.of("target", "tls-process");
 
     @BeforeAll
@@ -31,7 +31,10 @@ class TlsProcessTest extends ProcessContract {
         return Nodes.open(all);
     }
 
-    /** This does not hold here: the JVM's TLS creates garbage with each record. */
+    /**
+     * Disables the inherited test. It cannot pass over TLS, because the JVM's TLS implementation allocates memory for
+     * each record.
+     */
     @Override
     protected void small_frames_allocate_no_garbage_at_the_sender_or_the_receiver() {}
 }

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A group's security settings hold over TLS: a valid certificate replaces neither a secret nor a listed name. */
+/**
+ * Tests that a group's security settings still apply over TLS: a valid certificate is no substitute for the shared
+ * secret or for being in the list of members.
+ */
 class TlsSecurityLevelTest {
 
     @TempDir
@@ -89,7 +92,10 @@ class TlsSecurityLevelTest {
         return new Member(id, transport.address(), channel, events);
     }
 
-    /** The second greeting shows that a denial does not make the node try a weaker handshake. */
+    /**
+     * Asserts that the two members deny each other. The second attempt checks that a denial does not make the node fall
+     * back to a weaker handshake.
+     */
     private static void assertDenyEachOther(Member member, Member stranger) {
         for (int attempt = 1; attempt <= 2; attempt++) {
             member.channel.thread().execute(() -> member.channel.greet(stranger.address));

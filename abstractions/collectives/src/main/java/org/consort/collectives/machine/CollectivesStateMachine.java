@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands in the log to the group's communicators, and passes the decisions on to this node's
- * participants. Group's thread.
+ * participants. Runs on the group's thread.
  */
 final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, CommunicatorState>> {
 
@@ -43,12 +43,12 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
         this.participants = new Participants(context, self());
     }
 
-    /** Any thread. */
+    /** Returns this node's participants. May be called on any thread. */
     Participants participants() {
         return participants;
     }
 
-    /** Any thread. */
+    /** Returns what each communicator is waiting for, by communicator name. May be called on any thread. */
     CompletableFuture<Map<String, String>> status() {
         CompletableFuture<Map<String, String>> status = context().future();
         participants.failWhenStopped(status);
@@ -63,7 +63,8 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
     @Override
     protected void begin(Optional<TreeMap<String, CommunicatorState>> restored) {
         restored.ifPresent(state -> communicators = state);
-        // After a bundle update, the participants of the old version are gone.
+        // After a bundle update, the participants that the old version created no longer exist, so leave their
+        // communicators.
         communicators.forEach(
                 (name, state) -> state.tokenOf(self()).ifPresent(token -> participants.leaveOrphan(name, token)));
         registry.serve(this);
@@ -101,7 +102,7 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
         }
     }
 
-    /** Returns false if the communicator has ended. */
+    /** Lets the communicator take its next step. Returns false if it has ended because it has no members left. */
     private boolean advance(CommunicatorState state, long index) {
         state.advance(requireNonNull(view), index);
         return !state.isEmpty();

@@ -8,10 +8,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A member's log entry about one communicator. A log entry is a sequence of commands.
+ * A command that a member writes to the log for one communicator. A log entry is a sequence of commands.
  *
- * <p>Commands name no operation number. A member's commands stay in order, and it sends {@code RECOVER} after all that
- * concern the failed communicator. So none can arrive late.
+ * <p>Commands need no operation number. A member's commands stay in order, and the member sends {@code RECOVER} only
+ * after all its commands for the failed communicator. A stale command therefore cannot arrive after the recovery.
  *
  * @param token identifies one call of {@link Collectives#join} at the member
  * @param body depends on the type
@@ -19,13 +19,13 @@ import org.consort.spi.ByteWriter;
 record Command(Type type, String name, long token, ByteBuffer body) {
 
     enum Type {
-        /** The body is the size and the mode. */
+        /** Joins the communicator. The command's body holds the size and the failure mode. */
         JOIN,
-        /** The body is a {@link Contribution}. */
+        /** Calls a collective operation. The command's body is a {@link Contribution}. */
         CALL,
         /** The member has received its result of a large operation. */
         RECEIVED,
-        /** The body is the reason. */
+        /** Revokes the communicator. The command's body holds the reason. */
         REVOKE,
         RECOVER,
         LEAVE
@@ -39,7 +39,7 @@ record Command(Type type, String name, long token, ByteBuffer body) {
         return new Command(type, name, token, out.buffer());
     }
 
-    /** The body is a view of the reader's bytes. */
+    /** Reads one command. Its body is not copied: it is a view of the reader's bytes. */
     static Command read(ByteReader in) {
         return new Command(
                 Operation.constant(Type.values(), in), Names.read(in), in.getLong(), in.getBytesView(BODY_LIMIT_BYTES));

@@ -27,15 +27,16 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replicated state of one communicator. Every decision is made here, at a position of the log, and so is the same
- * at all members: who has which rank, and whether an operation completes or fails. Group's thread.
+ * The replicated state of one communicator. This class decides which member has which rank, and whether an operation
+ * completes or fails. Each decision is made at a position of the log, so it is the same at all members. Runs on the
+ * group's thread.
  */
 final class CommunicatorState {
 
     private enum Phase {
-        /** Waits for enough members. */
+        /** The communicator is waiting for enough members to join. */
         JOINING,
-        /** Waits for each member's call of the next operation. */
+        /** The communicator is waiting for every member to call the next operation. */
         CALLING,
         /** The members exchange the data of a large operation. */
         TRANSFERRING,
@@ -46,11 +47,14 @@ final class CommunicatorState {
     /** Passes decisions on to the participants at this node. */
     interface Events {
 
-        /** Does nothing unless the member is this node's. */
+        /**
+         * Passes the event to the participant with this communicator name and token. Does nothing unless {@code member}
+         * is the local member.
+         */
         void notifyMember(MemberId member, String name, long token, Consumer<Participant> event);
     }
 
-    /** A member that has joined. */
+    /** A member that has joined the communicator. */
     private static final class Process {
         final MemberId member;
         final long token;
@@ -58,13 +62,16 @@ final class CommunicatorState {
         @Nullable
         Contribution call;
 
-        /** Whether it has received its result, or has asked to recover, depending on the phase. */
+        /**
+         * True if the member has received its result (in the phase {@code TRANSFERRING}) or has asked to recover (in
+         * the phase {@code RECOVERING}).
+         */
         boolean isReady;
 
-        /** Whether it has taken part in no operation that has completed. */
+        /** True until the member has taken part in an operation that completed. */
         boolean isNew = true;
 
-        /** Whether it has waited without a rank while the communicator was running. */
+        /** True if the member has waited without a rank while the communicator was running. */
         boolean isSpare;
 
         Process(MemberId member, long token) {
@@ -78,7 +85,7 @@ final class CommunicatorState {
     private final FailureMode mode;
     private final Events events;
 
-    /** By rank. Ranks of lost members are missing. */
+    /** The members that have a rank, keyed by rank. The ranks of lost members are absent. */
     private final TreeMap<Integer, Process> ranks = new TreeMap<>();
 
     /** Members without a rank, in the order in which they joined. */
@@ -98,7 +105,7 @@ final class CommunicatorState {
         return ranks.isEmpty() && waiting.isEmpty();
     }
 
-    /** The token with which a member has joined, if it has. */
+    /** Returns the token with which the member joined, or empty if it has not joined. */
     Optional<Long> tokenOf(MemberId member) {
         return all().filter(process -> process.member.equals(member))
                 .map(process -> process.token)
@@ -109,7 +116,7 @@ final class CommunicatorState {
         return Stream.concat(ranks.values().stream(), waiting.stream());
     }
 
-    // ---- commands and views; advance() follows each
+    // ---- commands and view changes; the caller invokes advance() after each of them
 
     void join(MemberId member, long token, CommunicatorState wanted) {
         Process process = new Process(member, token);
@@ -126,7 +133,7 @@ final class CommunicatorState {
     /**
      * Applies a command other than {@code JOIN}.
      *
-     * @throws MalformedException before it has changed anything
+     * @throws MalformedException if the command is malformed; the state is then unchanged
      */
     void apply(MemberId member, Command command) {
         Predicate<Process> isSender = process -> process.member.equals(member) && process.token == command.token();
@@ -196,7 +203,7 @@ final class CommunicatorState {
 
     // ---- decisions
 
-    /** Takes the next step if it no longer waits for anybody. */
+    /** Moves the communicator to its next phase or operation if it is no longer waiting for any member. */
     void advance(View view, long index) {
         if (ranks.isEmpty()) {
             phase = Phase.JOINING;
@@ -228,7 +235,7 @@ final class CommunicatorState {
         }
     }
 
-    /** The members that the current phase waits for. */
+    /** Returns the members that the current phase is still waiting for. */
     private List<Process> missing() {
         return ranks.values().stream()
                 .filter(process -> phase == Phase.CALLING ? process.call == null : !process.isReady)
@@ -294,7 +301,7 @@ final class CommunicatorState {
                         new RejectedException(error, "can't join communicator '" + name + "', since " + why)));
     }
 
-    /** What the communicator waits for. */
+    /** Returns a description of what the communicator is waiting for. */
     String status() {
         List<String> names =
                 missing().stream().map(process -> process.member.name()).toList();
@@ -330,7 +337,10 @@ final class CommunicatorState {
         }
     }
 
-    /** Reads the size and the mode, which begin a {@code JOIN} and a snapshot. */
+    /**
+     * Creates an empty communicator from its size and failure mode, which are the first fields of both a {@code JOIN}
+     * command and a snapshot.
+     */
     static CommunicatorState create(String name, ByteReader in, Events events) {
         return new CommunicatorState(
                 name, in.getInt(1, Collectives.SIZE_LIMIT), Operation.constant(FailureMode.values(), in), events);

@@ -7,8 +7,8 @@ import org.consort.spi.ByteWriter;
 /**
  * One member's call of an operation, as the log records it.
  *
- * @param length of its data, in bytes
- * @param inline its data if that is small, and otherwise empty
+ * @param length the length of the member's data, in bytes
+ * @param inline the member's data if it is small enough to go through the log, otherwise an empty array
  */
 @SuppressWarnings("ArrayRecordComponent") // Nothing changes or compares the array.
 record Contribution(Operation operation, int length, byte[] inline) {

@@ -57,7 +57,10 @@ enum ElementType {
         return encoded;
     }
 
-    /** Returns a new array, or a buffer around one. */
+    /**
+     * Decodes the bytes into a new array. Returns a buffer that wraps the array if {@code asBuffer} is true, otherwise
+     * the array.
+     */
     Object decode(byte[] encoded, boolean asBuffer) {
         Object array = Array.newInstance(element, encoded.length / bytes);
         copy(view(encoded), wrap(array));
@@ -99,8 +102,8 @@ enum ElementType {
     }
 
     /**
-     * Combines the elements of an operand with those of a target, from an offset in bytes, and stores the results
-     * there.
+     * Applies the reduction element by element to {@code operand} and to the part of {@code target} that starts at the
+     * byte offset {@code offset}. The results overwrite that part of {@code target}.
      */
     void combine(Reduction reduction, ByteBuffer operand, byte[] target, int offset) {
         ByteBuffer a = operand.slice().order(ByteOrder.LITTLE_ENDIAN);
@@ -126,7 +129,10 @@ enum ElementType {
         };
     }
 
-    /** Processors differ in the bits of a computed NaN, so it is replaced by the canonical one. */
+    /**
+     * Applies the reduction to two floating-point numbers. A NaN result is replaced by the canonical NaN, because its
+     * bit pattern would otherwise depend on the processor.
+     */
     private static double reals(Reduction reduction, double a, double b) {
         double result = switch (reduction) {
             case SUM -> a + b;

@@ -30,11 +30,14 @@ final class LocalCommunicator implements Communicator {
 
     final Ranks ranks;
 
-    /** Why no further operation can succeed. Callback thread. */
+    /**
+     * The reason why no further operation can succeed, or null while the communicator is usable. Accessed only on the
+     * callback thread.
+     */
     @Nullable
     ConsortException failure;
 
-    /** Whether this member has revoked it. Callback thread. */
+    /** True if this member has revoked the communicator. Accessed only on the callback thread. */
     boolean isRevoked;
 
     private final Participants node;
@@ -44,11 +47,11 @@ final class LocalCommunicator implements Communicator {
     private final AtomicInteger outstanding = new AtomicInteger();
     private final AtomicReference<@Nullable CompletableFuture<Communicator>> recovered = new AtomicReference<>();
 
-    /** An operation that has not completed. Callback thread. */
+    /** A call of an operation that has not completed yet. Used on the callback thread. */
     final class Call<R> {
         final Operation operation;
 
-        /** This member's copy. A reduction changes it. */
+        /** This member's copy of the caller's data. A reduction modifies it in place. */
         final byte[] data;
 
         private final Function<List<byte[]>, R> decoder;
@@ -62,7 +65,10 @@ final class LocalCommunicator implements Communicator {
             this.decoder = decoder;
         }
 
-        /** Builds the result before the group decides, so that a lack of memory fails the operation at all members. */
+        /**
+         * Decodes the result before the group decides the outcome, so that running out of memory here fails the
+         * operation at all members.
+         */
         void prepare(List<byte[]> arrays) {
             result = decoder.apply(arrays);
         }
@@ -128,7 +134,7 @@ final class LocalCommunicator implements Communicator {
     }
 
     @Override
-    @SuppressWarnings("NullAway") // The only value of Void.
+    @SuppressWarnings("NullAway") // The result is null, which is the only value of Void.
     public CompletableFuture<Void> barrier() {
         return call(new Operation(Kind.BARRIER, ElementType.BYTE, Reduction.SUM, 0), new byte[0], arrays -> null);
     }
@@ -191,7 +197,8 @@ final class LocalCommunicator implements Communicator {
                 (operation.kind() == Kind.BROADCAST || operation.kind() == Kind.SCATTER) && rank != operation.root();
         boolean isTooMany = outstanding.get() >= CALL_LIMIT;
         if (isTooMany) {
-            // If only this call failed, the next one would meet the call that the others have made in its place.
+            // Revoke the whole communicator. If only this call failed, this member's next call would be matched with
+            // the other members' calls of the failed operation.
             revoke("it has more than " + CALL_LIMIT + " outstanding operations: wait for earlier ones");
         }
         Call<R> call = new Call<>(

@@ -56,16 +56,16 @@ record Operation(Kind kind, ElementType type, Reduction reduction, int root) {
         return kind != Kind.BARRIER && kind != Kind.ALL_GATHER && kind != Kind.ALL_REDUCE;
     }
 
-    /** The offset in bytes at which a rank's part of scattered data begins. */
+    /** Returns the byte offset at which a rank's part of the scattered data begins. */
     int partOffset(int lengthBytes, int rank, int size) {
         return (int) ((long) (lengthBytes / type.bytes) * rank / size) * type.bytes;
     }
 
     /**
-     * Computes a member's result from the data of all. A result is a list of arrays: one for each rank if the operation
-     * gathers, and otherwise one.
+     * Computes one member's result from the data of all members. The result is a list of arrays: one array per rank if
+     * the operation gathers, otherwise a single array.
      *
-     * @param all by rank; empty for a blank rank
+     * @param all each member's data, indexed by rank; an empty array for a rank without a member
      */
     List<byte[]> result(List<byte[]> all, int rank) {
         return switch (kind) {

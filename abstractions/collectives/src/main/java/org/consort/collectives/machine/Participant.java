@@ -26,7 +26,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/** This member in one communicator, from its call of {@link Collectives#join} until it closes it. Callback thread. */
+/**
+ * The local member's side of one communicator, from the call of {@link Collectives#join} until the communicator is
+ * closed. Runs on the callback thread.
+ */
 final class Participant {
 
     private static final int REASON_LIMIT = 200;
@@ -36,24 +39,24 @@ final class Participant {
     private final long token;
     private final FailureMode mode;
 
-    /** The first one is running. */
+    /** The outstanding calls, in order. Only the first call is running. */
     private final Deque<LocalCommunicator.Call<?>> calls = new ArrayDeque<>();
 
-    /** Null before the first start. */
+    /** The application's current communicator, or null until the ranks are first assigned. */
     private @Nullable LocalCommunicator current;
 
     /**
-     * Stays reachable after a recovery, because the host has only a weak reference with which to close it when its
-     * bundle stops.
+     * The communicator that {@code join} returned. This field keeps it reachable after a recovery, because the host
+     * holds only a weak reference to it and needs that reference to close it when the application's bundle stops.
      */
     private @Nullable LocalCommunicator first;
 
-    /** The caller of {@code join} or {@code recover}. */
+    /** The future of a pending call of {@code join} or {@code recover}, or null if there is none. */
     private @Nullable CompletableFuture<Outcome<Communicator>> starting;
 
     private @Nullable RingTransfer transfer;
 
-    /** Chunks that have overtaken the log. */
+    /** Chunks that arrived before this member applied the log entry that starts their transfer. */
     private final List<ByteReader> early = new ArrayList<>();
 
     private @Nullable ConsortException ended;
@@ -85,7 +88,10 @@ final class Participant {
         caller.whenComplete((result, failure) -> node.execute(this::closeIfCancelled));
     }
 
-    /** Closes the communicator if the caller of {@code join} or {@code recover} has given up. */
+    /**
+     * Closes the communicator if the caller of {@code join} or {@code recover} has cancelled or otherwise completed the
+     * pending future.
+     */
     void closeIfCancelled() {
         if (starting != null && starting.isDone()) {
             close();
@@ -134,7 +140,7 @@ final class Participant {
         end(new NotExecutedException(Outcome.Reason.REFUSED, "communicator '" + name + "' is closed"));
     }
 
-    /** Leaves the communicator, and fails everything that waits. */
+    /** Leaves the communicator, and fails all pending operations and any pending {@code join} or {@code recover}. */
     void end(ConsortException why) {
         if (ended != null) {
             return;
@@ -215,7 +221,8 @@ final class Participant {
     // ---- the data of large operations
 
     /**
-     * A sender starts only after this member's call is in the log, so a chunk is never ahead of the current operation.
+     * Handles a chunk of data from another member, and ignores it if it is stale. A chunk never belongs to a future
+     * operation, because a sender starts only after this member's call is in the log.
      */
     void received(ByteReader chunk) {
         if (current == null

@@ -29,11 +29,11 @@ import org.consort.spi.ValueFuture;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * This member's side of its communicators: it sends their commands to the log in order, and routes decisions and direct
- * messages to them.
+ * This member's side of its communicators: it submits the participants' commands to the log in order, and routes
+ * decisions and direct messages to the participants.
  *
- * <p>Everything local runs on the callback thread, so that it needs no locks and does not delay the group's thread.
- * Methods that other threads call say so, and only hand over a task.
+ * <p>All local work runs on the callback thread, so it needs no locks and does not delay the group's thread. The
+ * methods that other threads may call are marked, and they only hand a task to the callback thread.
  */
 final class Participants implements CommunicatorState.Events {
 
@@ -57,7 +57,7 @@ final class Participants implements CommunicatorState.Events {
         this.self = self;
     }
 
-    // ---- any thread
+    // ---- methods that may be called on any thread
 
     MemberId self() {
         return self;
@@ -82,7 +82,7 @@ final class Participants implements CommunicatorState.Events {
     CompletableFuture<Communicator> join(String name, int size, FailureMode mode) {
         CompletableFuture<Outcome<Communicator>> joined = future();
         execute(() -> {
-            // A caller that has cancelled its join may be back before that is handled.
+            // A caller may cancel a join and join again before the cancellation has been handled, so handle it first.
             Optional.ofNullable(byName.get(name)).ifPresent(Participant::closeIfCancelled);
             if (isStopped) {
                 joined.complete(notAMember().outcome());
@@ -122,7 +122,7 @@ final class Participants implements CommunicatorState.Events {
         });
     }
 
-    /** The timer of {@link #retryLater} has expired. */
+    /** Runs the tasks that {@link #retryLater} has queued. Called when the retry timer expires. */
     void retry() {
         execute(() -> {
             List<Runnable> due = List.copyOf(retries);
@@ -131,7 +131,10 @@ final class Participants implements CommunicatorState.Events {
         });
     }
 
-    /** Fails a future whose task for the group's thread may be dropped. */
+    /**
+     * Arranges for the future to fail when this object stops. The task that would complete the future runs on the
+     * group's thread and may be dropped at that point.
+     */
     void failWhenStopped(CompletableFuture<?> future) {
         others.add(future);
         future.handle((result, failure) -> others.remove(future));
@@ -157,7 +160,7 @@ final class Participants implements CommunicatorState.Events {
                 Outcome.Reason.NOT_A_MEMBER, "this node has left the group's view: try again when it has rejoined");
     }
 
-    // ---- the callback thread
+    // ---- methods that run on the callback thread
 
     private void endAll(ConsortException why) {
         List.copyOf(byName.values()).forEach(participant -> participant.end(why));
@@ -171,7 +174,10 @@ final class Participants implements CommunicatorState.Events {
         return context.group().subject(SUBJECT);
     }
 
-    /** Returns false if the subject is taken. */
+    /**
+     * Registers the receiver for direct messages, unless it is already registered. Returns false if another receiver is
+     * registered for the subject.
+     */
     private boolean listen() {
         try {
             if (receiver.isEmpty()) {
@@ -201,7 +207,10 @@ final class Participants implements CommunicatorState.Events {
         submitNext();
     }
 
-    /** One entry at a time: a command must not overtake one that was refused. */
+    /**
+     * Submits the queued commands as one log entry. Only one entry is in flight at a time, so that later commands
+     * cannot overtake an entry that was refused and must be retried.
+     */
     private void submitNext() {
         if (!isSubmitting && !commands.isEmpty()) {
             isSubmitting = true;
@@ -225,7 +234,8 @@ final class Participants implements CommunicatorState.Events {
                         return;
                     }
                     if (outcome instanceof Outcome.Failure<?> failure) {
-                        // Commands are missing, so the others would wait forever.
+                        // The commands in this entry may be lost, and the other members would wait for them forever.
+                        // Leave all communicators.
                         endAll(failure.exception());
                     }
                     isSubmitting = false;

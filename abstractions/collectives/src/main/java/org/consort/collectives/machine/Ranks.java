@@ -7,8 +7,9 @@ import org.consort.MemberId;
 /**
  * The members of a communicator between two failures.
  *
- * @param index of the log entry that assigned the ranks; with the name, it identifies the communicator
- * @param members by rank, in ascending order
+ * @param index the index of the log entry that assigned the ranks; together with the name, it identifies the
+ *     communicator
+ * @param members the members by rank, in ascending order
  */
 record Ranks(long index, int size, Map<Integer, MemberId> members, Set<Integer> newRanks) {
 
@@ -20,7 +21,7 @@ record Ranks(long index, int size, Map<Integer, MemberId> members, Set<Integer> 
                 .getKey();
     }
 
-    /** The next rank in the ring that is not blank. */
+    /** Returns the next rank in the ring that has a member. */
     int after(int rank) {
         int next = (rank + 1) % size;
         return members.containsKey(next) ? next : after(next);

@@ -22,17 +22,17 @@ import org.consort.spi.ByteWriter;
  * <p>With n members, a chunk makes n - 1 hops around the ring. In a reduction, each member combines it with its own
  * data on the way. For {@code allReduce}, the chunks start at different members, and make another n - 1 hops to
  * distribute the result. So a member sends less than twice its data, however many members there are (Patarasuk and
- * Yuan, 2009). {@code gather} and {@code scatter} send directly, since the root's link limits them anyway. Callback
- * thread.
+ * Yuan, 2009). {@code gather} and {@code scatter} send directly, since the root's link limits them anyway. Runs on the
+ * callback thread.
  */
 final class RingTransfer {
 
     interface Output {
 
-        /** Sends a chunk. A failure that is worth a retry is reported after a pause. */
+        /** Sends a chunk and passes the outcome to {@code then}. A retryable failure is reported only after a delay. */
         void send(int rank, Consumer<ByteWriter> chunk, Consumer<Outcome<Void>> then);
 
-        /** This member has its result. It may still have to send. */
+        /** Reports that this member has received its complete result. The member may still have chunks to send. */
         void received();
 
         void failed(String why);
@@ -44,8 +44,8 @@ final class RingTransfer {
     /**
      * A range of an array that is to be sent.
      *
-     * @param owner the rank whose array it is, if the operation gathers
-     * @param hop 1 for the first
+     * @param owner the rank that contributed the array, if the operation gathers
+     * @param hop the number of this hop around the ring, starting at 1
      */
     private record Chunk(int to, int owner, int offset, int length, int hop) {}
 
@@ -56,10 +56,10 @@ final class RingTransfer {
     private final Output output;
     private final int ringHops;
 
-    /** By owner. Only operations that gather have more than one. */
+    /** The data arrays, indexed by the rank that contributed them. Only gather operations have more than one array. */
     private final List<byte[]> arrays = new ArrayList<>();
 
-    /** Where this member's array begins in the root's, for {@code scatter}. */
+    /** For {@code scatter}, the byte offset in the root's array at which this member's part begins. */
     private final int base;
 
     private final Deque<Chunk> unsent = new ArrayDeque<>();
@@ -107,7 +107,7 @@ final class RingTransfer {
         return operation.partOffset(bytes, of, ranks.size());
     }
 
-    /** Sends the chunks that start here. */
+    /** Starts the transfer by sending the chunks that originate at this member. */
     void begin() {
         int root = operation.root();
         int bytes = call.data.length;

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The contract of {@link Communicator}. The simulation's {@code CollectivesTest} has failures at random moments. */
+/**
+ * Tests the contract of {@link Communicator}. Failures at random moments are covered by the simulation's
+ * {@code CollectivesTest}.
+ */
 class CommunicatorTest {
 
     private static final int LARGE = 100_003;
@@ -44,7 +47,10 @@ class CommunicatorTest {
         return consort.group(node).get(Collectives.class).join("job", size, mode);
     }
 
-    /** Joins in reverse order: ranks must follow the view. */
+    /**
+     * Returns one communicator per member. The members join in reverse order, to check that ranks follow the order of
+     * the view and not the order of joining.
+     */
     private List<Communicator> start(int size, FailureMode mode) {
         List<CompletableFuture<Communicator>> joins = new ArrayList<>();
         for (int i = size - 1; i >= 0; i--) {
@@ -205,7 +211,7 @@ class CommunicatorTest {
     void join_of_a_waiting_spare_member_is_rejected_when_the_job_ends() {
         List<Communicator> members = start(1, FailureMode.REBUILD);
         CompletableFuture<Communicator> spare = join("b", 1, FailureMode.REBUILD);
-        // The commands of a member stay in order.
+        // A member's commands are applied in order, so when this join completes, b's first join has been applied too.
         consort.group("b")
                 .get(Collectives.class)
                 .join("other", 1, FailureMode.ABORT)

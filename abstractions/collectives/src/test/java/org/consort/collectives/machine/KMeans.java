@@ -14,9 +14,9 @@ import org.consort.collectives.Collectives;
 import org.consort.collectives.Communicator;
 
 /**
- * The example of {@code docs/guide/collectives.md}: Lloyd's algorithm for points on a line. Every member can read all
- * points, and works on its share of them. The sums are integers, so the result does not depend on how the points are
- * shared.
+ * The example in {@code docs/guide/collectives.md}: Lloyd's k-means algorithm for points on a line. Every member can
+ * read all points, but processes only its own share. The sums are integers, so the result does not depend on how the
+ * points are divided among the members.
  */
 final class KMeans {
 
@@ -53,7 +53,10 @@ final class KMeans {
         return centers;
     }
 
-    /** The sum and the number of this share's points that are nearest to each center. */
+    /**
+     * Returns two numbers per center: the sum and the count of the points in this share that are nearest to that
+     * center.
+     */
     private long[] sumsAndCounts(int share, int shares) {
         long[] totals = new long[2 * centers.length];
         for (int i = share; i < points.length; i += shares) {

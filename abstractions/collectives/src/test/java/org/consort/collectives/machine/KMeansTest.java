@@ -23,7 +23,10 @@ class KMeansTest {
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(4);
 
-    /** The sums of 8 clusters go through the log, and those of 400 around the ring. */
+    /**
+     * With 8 clusters the sums are small enough to go through the log. With 400 clusters the members pass them around a
+     * ring.
+     */
     @ParameterizedTest
     @ValueSource(ints = {8, 400})
     void the_survivors_of_a_crash_get_the_result_of_an_undisturbed_run(int clusters) throws Exception {

@@ -15,14 +15,14 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * A change to vote on, as the log contains it. It carries everything that its decision depends on, so members reach the
- * same decision even without a handler for its type.
+ * A change that the members vote on, in the form in which the log stores it. It carries everything that the decision
+ * depends on, so members reach the same decision even without a handler for its type.
  *
- * @param token identifies the call at its submitter
- * @param deterministic whether all results must be the same
+ * @param token identifies the call at the member that submitted the change
+ * @param deterministic whether all members must return the same result
  * @param ejects whether diverged members are ejected
- * @param limitMillis time until it expires
- * @param scope what it touches
+ * @param limitMillis the time until the change expires
+ * @param scope the type of the change and the resources that it touches
  */
 record ChangeProposal(
         long token,

@@ -4,10 +4,10 @@ import java.util.Collections;
 import java.util.Set;
 
 /**
- * What a change, or one of its steps, touches.
+ * The resources that a change, or one of its steps, touches. The scope determines which changes conflict.
  *
- * @param type its type
- * @param resources names of the resources that it touches, in one namespace for all types; empty for everything of its
+ * @param type the change type
+ * @param resources the names of the resources, in one namespace for all types; an empty set means all resources of the
  *     type
  */
 record ChangeScope(String type, Set<String> resources) {

@@ -12,8 +12,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * How much one type has changed since its last checkpoint, and how much of the next checkpoint is in the log. The same
- * at all members. Confined to the group's thread.
+ * Tracks how many bytes of changes one change type has committed since its last checkpoint, and how much of its next
+ * checkpoint is already in the log. This state is the same at all members. Confined to the group's thread.
  */
 final class CheckpointProgress {
 
@@ -22,7 +22,9 @@ final class CheckpointProgress {
     private int stateBytes;
     private String failure = "";
 
-    /** The index of the entry before which the last attempt captured the state. */
+    /**
+     * Identifies the last checkpoint attempt: the index of the log entry before which the attempt captured the state.
+     */
     private long attempt;
 
     private Optional<MemberId> writer = Optional.empty();
@@ -38,7 +40,10 @@ final class CheckpointProgress {
         return sinceCheckpointBytes;
     }
 
-    /** A large state is written less often, so that checkpoints cost about as much as the changes. */
+    /**
+     * Returns true if a new checkpoint is due. A large state is checkpointed less often, so that the checkpoints take
+     * about as many bytes as the changes.
+     */
     boolean isDue(int intervalBytes) {
         return sinceAttemptBytes >= Math.max(intervalBytes, stateBytes);
     }
@@ -47,7 +52,7 @@ final class CheckpointProgress {
         return sinceCheckpointBytes >= backlogBytes + 2L * stateBytes;
     }
 
-    /** Why the last attempt failed; empty if it succeeded. */
+    /** Returns the reason why the last checkpoint attempt failed, or an empty string if it succeeded. */
     String failure() {
         return failure;
     }
@@ -56,7 +61,7 @@ final class CheckpointProgress {
         return attempt;
     }
 
-    /** Empty between attempts. */
+    /** Returns the member that is writing a checkpoint, or empty if no attempt is in progress. */
     Optional<MemberId> writer() {
         return writer;
     }
@@ -76,7 +81,7 @@ final class CheckpointProgress {
         receivedBytes += chunk.length;
     }
 
-    /** Ends the attempt, and returns the handler's state. */
+    /** Ends the checkpoint attempt successfully, and returns the handler's state, assembled from the chunks. */
     byte[] complete() {
         ByteBuffer state = ByteBuffer.allocate(receivedBytes);
         chunks.forEach(state::put);

@@ -19,15 +19,19 @@ import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Bounds the changes that a member without a handler has to keep, by writing the handlers' states to the log (ADR 23).
+ * Limits the number of changes that a member without a handler has to keep, by writing checkpoints of the handlers'
+ * states to the log (ADR 23).
  *
- * <p>When a checkpoint is due, the submitter of the type's next change becomes its writer, because a submitter has a
- * handler. It captures the state before that change, and submits it chunk by chunk. If it fails or leaves, a later
- * submitter tries again. Runs on the group's thread.
+ * <p>When a checkpoint of a type is due, the member that submits the type's next change writes the checkpoint, because
+ * a submitter always has a handler. The writer captures the state before that change, and submits the state chunk by
+ * chunk. If the writer fails or leaves, a later submitter tries again. Runs on the group's thread.
  */
 final class Checkpoints {
 
-    /** The token of this class's timer. No change has the index 0. */
+    /**
+     * The token of this class's timer. It cannot collide with the timer of a change, whose token is its log index,
+     * because no change has the index 0.
+     */
     static final long ALARM = 0;
 
     static final long CAPTURE_SECONDS = 10;
@@ -38,8 +42,9 @@ final class Checkpoints {
     /**
      * Sizes that must be the same at all members.
      *
-     * @param intervalBytes the changes between two checkpoints; divided among the types
-     * @param backlogBytes the changes of a type since its checkpoint at which more are refused
+     * @param intervalBytes the bytes of changes between two checkpoints; divided among the types
+     * @param backlogBytes the bytes of changes that a type may accumulate since its last checkpoint before further
+     *     changes are refused
      */
     record Sizes(int intervalBytes, int backlogBytes, int chunkBytes) {
         static final Sizes DEFAULT = new Sizes(4 << 20, 32 << 20, 1 << 20);
@@ -63,7 +68,10 @@ final class Checkpoints {
         this.self = context.group().self();
     }
 
-    /** Begins a checkpoint before a change if one is due. Returns the response if the change has to be refused. */
+    /**
+     * Decides whether a change may proceed, and begins a checkpoint before the change if one is due. Returns the
+     * response for the submitter if the change is refused, otherwise empty.
+     */
     Optional<ByteBuffer> admit(String type, Entry entry, List<Member> members) {
         if (types.size() >= Limits.TYPES && !types.containsKey(type)) {
             return Optional.of(Responses.notExecuted(Outcome.Reason.REFUSED, HandlerRegistry.whyNoRoom(type)));
@@ -91,7 +99,10 @@ final class Checkpoints {
         progress(change.execution().type()).committed(change.sizeBytes());
     }
 
-    /** Applies an entry with a chunk, or with the reason why its writer gives up. */
+    /**
+     * Applies a checkpoint entry, which contains either a chunk of the state or the reason why the writer abandoned the
+     * checkpoint.
+     */
     void apply(Entry entry, ByteReader in) {
         String type = in.getText(ChangeProposal.NAME_BYTES);
         long attempt = in.getLong();
@@ -170,7 +181,7 @@ final class Checkpoints {
         return progress.writer().equals(Optional.of(member));
     }
 
-    /** One attempt of this member. It has one chunk in flight at a time. */
+    /** One attempt by this member to write a checkpoint to the log. It has one chunk in flight at a time. */
     private final class Upload {
         private final String type;
         private final CheckpointProgress progress;
@@ -179,7 +190,7 @@ final class Checkpoints {
         private int chunkBytes = sizes.chunkBytes();
         private boolean isRefused;
 
-        /** The handler that was asked for its state. Another one may have replaced it since. */
+        /** The handler that was asked for its state. Another handler may have replaced it since. */
         private Optional<RegisteredHandler> handler = Optional.empty();
 
         Upload(String type, CheckpointProgress progress) {
@@ -191,7 +202,8 @@ final class Checkpoints {
             uploads.put(type, this);
             handler = handlers.attached(type);
             setAlarm();
-            // If an earlier step of the handler has failed, its ejection comes first. The host then refuses the chunks.
+            // If an earlier step of the handler has failed, this member is ejected before the capture completes. The
+            // host then refuses the chunks.
             handlers.capture(type)
                     .whenComplete((bytes, failure) -> unlessEnded(() -> {
                         if (failure != null) {
@@ -226,7 +238,7 @@ final class Checkpoints {
         private void refused(Outcome.Reason reason, int length) {
             isRefused = true;
             if (reason == Outcome.Reason.TOO_LARGE) {
-                // This node's message.limit.bytes may be as low as 1 KiB.
+                // Halve the chunk size, because this node's message.limit.bytes may be as low as 1 KiB.
                 chunkBytes = (length + 1) / 2;
             }
         }

@@ -13,7 +13,7 @@ import org.consort.spi.ByteWriter;
  */
 record CommittedChange(ChangeExecution execution, Optional<Decision> decision) {
 
-    /** Roughly the memory that it takes. The same at all members. */
+    /** Returns an estimate of the memory that this change takes. The estimate is the same at all members. */
     int sizeBytes() {
         int results = decision.map(d -> d.results().size()).orElse(0);
         return 256 + execution.argument().remaining() + 256 * results;

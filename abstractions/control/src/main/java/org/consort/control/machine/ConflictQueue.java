@@ -10,8 +10,8 @@ import java.util.Set;
 import java.util.function.BiPredicate;
 
 /**
- * Releases conflicting items in the order in which they were added, and all other items at once. Used by one thread at
- * a time.
+ * A queue in which an item may proceed only after all earlier items that conflict with it have been removed. An item
+ * without conflicts may proceed immediately. Used by one thread at a time.
  */
 final class ConflictQueue<T> {
 
@@ -23,7 +23,7 @@ final class ConflictQueue<T> {
         this.conflict = conflict;
     }
 
-    /** Adds the newest item. Returns true if it conflicts with no earlier one. */
+    /** Appends an item. Returns true if it conflicts with no earlier item and may therefore proceed. */
     boolean add(T item) {
         Node<T> node = new Node<>(item);
         for (Node<T> earlier : present) {
@@ -37,7 +37,7 @@ final class ConflictQueue<T> {
         return node.blockers == 0;
     }
 
-    /** Removes an item and returns those that waited only for it, oldest first. */
+    /** Removes an item and returns the items that were blocked only by it, oldest first. */
     List<T> remove(T item) {
         Node<T> node = Objects.requireNonNull(nodes.remove(item), "not present");
         present.remove(node);

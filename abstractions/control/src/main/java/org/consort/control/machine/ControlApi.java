@@ -101,8 +101,8 @@ final class ControlApi implements Control {
         if (at.isEmpty()) {
             return ValueFuture.of(notYet());
         }
-        // A unique resource: it conflicts with nothing, so the change does not wait, and compares the heads at its own
-        // log position.
+        // Use a unique resource name, which conflicts with no other change. The comparison then never waits, and
+        // compares the history heads at its own log position.
         String own = ControlStateMachine.HEADS + "/" + at.get().self() + "/"
                 + registry.callers().nextToken();
         return ValueFuture.of(propose(
@@ -152,7 +152,8 @@ final class ControlApi implements Control {
         proposal.write(out);
 
         at.context().submit(out.buffer(), Delivery.ATOMIC).thenAccept(outcome -> {
-            // If the change is open, the state machine has taken over the caller.
+            // Handle only failures here. If the change was accepted for voting, the state machine completes the
+            // caller's future.
             if (Responses.outcome(outcome) instanceof Outcome.Failure<?> failure) {
                 Outcome<?> told = outcome.isDone() && failure instanceof Outcome.NotExecuted<?> refusal
                         ? registry.callers().refused(token, refusal)
@@ -164,14 +165,14 @@ final class ControlApi implements Control {
     }
 
     /**
-     * Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls
-     * itself.
+     * Rejects a call that is made before the first incarnation serves requests. An incarnation that has ended rejects
+     * calls itself.
      */
     private CompletableFuture<Outcome<Decision>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
-    /** The outcome for the caller of an inline change. */
+    /** Converts the response to an inline change into the outcome for its caller. */
     private static Outcome<Decision> conclusion(Outcome<ByteBuffer> outcome, MemberId self) {
         Outcome<ByteBuffer> applied = Responses.outcome(outcome);
         if (!(applied instanceof Outcome.Done<ByteBuffer> done)) {

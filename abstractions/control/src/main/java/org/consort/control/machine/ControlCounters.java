@@ -3,7 +3,7 @@ package org.consort.control.machine;
 import java.util.concurrent.atomic.LongAdder;
 import org.consort.models.ModelCounters;
 
-/** The counters that this model adds. Any thread. */
+/** The counters that the control model adds to the common model counters. Thread-safe. */
 final class ControlCounters extends ModelCounters {
     final LongAdder committed = new LongAdder();
     final LongAdder rolledBack = new LongAdder();

@@ -30,22 +30,23 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
 /**
- * Decides every change the same way at every member.
+ * Decides every change in the same way at every member.
  *
- * <p>It connects three parts that run on different threads. <em>Replicated state</em>: history, members, pending
- * changes and {@link Checkpoints}. Only log events (an entry, a tally, a view) modify it, on the group's thread.
- * <em>User code</em>: {@link HandlerRegistry} runs it in the order of the log, voted handlers on worker threads; their
- * results come back as answers. <em>Callers</em>: they use {@link ControlApi} on any thread. It outlives this state
- * machine and finds the serving one in the {@link LocalRegistry}.
+ * <p>The class connects three parts that run on different threads. <em>Replicated state</em> consists of the history,
+ * the members, the pending changes and the {@link Checkpoints}. Only log events (an entry, a tally or a view) modify
+ * it, on the group's thread. <em>User code</em> is run by the {@link HandlerRegistry} in log order. The handlers of
+ * voted changes run on worker threads, and their results become this member's answers in the vote. <em>Callers</em> use
+ * the {@link ControlApi} on any thread. The API object outlives this state machine, and looks up the serving state
+ * machine in the {@link LocalRegistry}.
  *
- * <p>A change is <em>open</em> from its entry on, <em>started</em> when no earlier open change conflicts with it, and
- * <em>decided</em> by the first event after which its rule is certain: a tally, a view that loses a target, the verdict
- * of a registered function, or the expiry that any member submits when its timer fires. So every change is decided
- * eventually.
+ * <p>A change is <em>open</em> once its entry is applied, and <em>started</em> when no earlier open change conflicts
+ * with it. It is <em>decided</em> by the first event that makes the outcome of its rule certain: a tally, a view that
+ * removes a target, the verdict of a registered decision function, or the expiry entry that any member submits when its
+ * timer fires. Every change is therefore decided eventually.
  */
 final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
-    /** Kinds of entries: the first byte. */
+    /** The kinds of log entries. The first byte of an entry holds its kind. */
     static final int INLINE = 1;
 
     static final int CHANGE = 2;
@@ -79,12 +80,15 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         this.chain = new HashChain(historyRecords);
     }
 
-    /** Any thread, for the methods that say so. */
+    /**
+     * Returns the handler registry. Other threads may call only those of its methods that are documented as callable on
+     * any thread.
+     */
     HandlerRegistry handlers() {
         return handlerRegistry;
     }
 
-    /** For reading, on any thread. */
+    /** Returns the history's hash chain. Any thread may read it. */
     HashChain chain() {
         return chain;
     }
@@ -116,7 +120,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         enter();
         PendingChange change = pending.get(tally.voteId());
         if (change == null) {
-            // Already decided: late answers and repeated tallies change nothing.
+            // The change is already decided, so late answers and repeated tallies have no effect.
             return;
         }
         for (TargetState target : change.targets()) {
@@ -154,7 +158,8 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
             checkpoints.alarm();
         } else if (change != null && (token & 1) == 0) {
             submit(new ByteWriter(16).putByte(EXPIRE).putLong(change.index()));
-            // Repeat until it is decided: the entry may be rejected, or lost with the view.
+            // Submit the expiry again until the change is decided, because the entry may be rejected or lost in a view
+            // change.
             context().callAfter(RETRY_NANOS, token);
         } else if (change != null && change.awaitsJudgement()) {
             evaluateRule(change);
@@ -182,7 +187,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         pending.values().forEach(change -> forget(change, "this member stopped before the change was decided"));
     }
 
-    /** The replicated state, together with these handler states. */
+    /** Returns the replicated state, combined with the given handler states. */
     SavedState save(List<SavedHandlerState> handlers) {
         ByteBuffer open = SavedState.writePending(pending.values(), pending.size());
         return new SavedState(chain.tip(), chain.links(), members, open, handlers, checkpoints.save());
@@ -235,7 +240,8 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         }
         admit(change);
         if (proposal.type().equals(HEADS) && change.openTargetOf(self()).isPresent()) {
-            // Answer here and nowhere else: only at the change's own entry is the head the one to compare.
+            // Answer now, not when the change starts: all members must report the history head as of this change's own
+            // log entry.
             context().answer(change.index(), head());
         }
         conclude(change, entry.index());
@@ -318,11 +324,12 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
                                 .putByte(commits ? 1 : 0));
                     }));
         }
-        // Try again later: the function may not be registered yet, and the verdict may be rejected.
+        // Schedule a retry, because the decision function may not be registered yet, or the verdict entry may be
+        // rejected.
         context().callAfter(RETRY_NANOS, change.index() << 1 | 1);
     }
 
-    /** Calls a decision function. If it throws, the change does not commit. Worker thread. */
+    /** Calls a decision function. If it throws, the change does not commit. Runs on a worker thread. */
     private boolean commits(String rule, DecisionFunction function, List<Result> results) {
         try {
             return function.commits(results);
@@ -422,7 +429,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     }
 
     private void submit(ByteWriter entry) {
-        // The outcome doesn't matter: the timer submits again until the change is decided.
+        // The outcome can be ignored, because the timer submits the entry again until the change is decided.
         context().submit(entry.buffer(), Delivery.ATOMIC);
     }
 }

@@ -9,14 +9,17 @@ import java.util.Optional;
 import org.consort.control.CommitRule;
 import org.consort.control.Result;
 
-/** Computes the verdict from the results: stateless, and the same at every member. */
+/**
+ * Computes from the targets' results whether a change commits. The functions are stateless, so every member reaches the
+ * same verdict.
+ */
 final class DecisionArithmetic {
 
     private DecisionArithmetic() {}
 
     /**
-     * Whether to commit; empty while a missing answer can still change the verdict. Registered functions decide
-     * elsewhere.
+     * Returns true if the change commits, false if it rolls back, or empty while a missing answer can still change the
+     * verdict. Always returns empty for a named rule, which a registered decision function evaluates instead.
      *
      * @param waitForAll whether to wait for all answers even if the outcome is certain
      */
@@ -34,8 +37,8 @@ final class DecisionArithmetic {
     }
 
     /**
-     * Whether the answers received so far meet the rule. Always false for a registered function, which needs all
-     * answers.
+     * Returns true if the answers received so far satisfy the rule. Always returns false for a named rule, because its
+     * decision function needs all answers.
      */
     static boolean isMet(CommitRule rule, List<Result> results) {
         return !(rule instanceof CommitRule.Named)
@@ -47,8 +50,8 @@ final class DecisionArithmetic {
     }
 
     /**
-     * Marks the successes whose value is not the most frequent one. If several values are equally frequent, that of the
-     * oldest member counts.
+     * Marks each successful result as diverged if its value differs from the most frequent value. If several values are
+     * equally frequent, the value of the oldest member wins.
      */
     static List<Result> markDiverged(List<Result> results) {
         Map<ByteBuffer, Integer> frequency = new LinkedHashMap<>();

@@ -10,8 +10,8 @@ import java.util.function.Supplier;
 
 /**
  * Runs user code outside the group's thread. Steps whose scopes conflict run one after another, in the order in which
- * they were posted; other steps run concurrently. Lock-free: the first thread to arrive also does the bookkeeping for
- * the threads that arrive in the meantime.
+ * they were posted; other steps run concurrently. The class is lock-free: the first thread that posts or finishes a
+ * step also updates the queue on behalf of any threads that do so in the meantime.
  */
 final class HandlerExecutor {
 
@@ -25,7 +25,8 @@ final class HandlerExecutor {
     private final ConflictQueue<Step> order = new ConflictQueue<>((a, b) -> a.scope.conflictsWith(b.scope));
 
     /**
-     * Posts a step. Called on one thread at a time, which determines the order.
+     * Posts a step. Must be called by one thread at a time, because the order of the calls determines the order of the
+     * steps.
      *
      * @param workers runs a task on a worker thread
      */
@@ -39,7 +40,7 @@ final class HandlerExecutor {
         handle(new Step(after, scope, body, workers));
     }
 
-    /** Whether the calling thread is running a step of this type. */
+    /** Returns true if the calling thread is running a step of the given change type. */
     boolean isInStepOf(String type) {
         return type.equals(runningTypes.get(Thread.currentThread()));
     }
@@ -96,8 +97,8 @@ final class HandlerExecutor {
         }
         ready.add(step);
         step.workers.accept(() -> {
-            // The thread that removes the step from the queue runs it: this worker, or a thread that called help()
-            // earlier.
+            // Whichever thread removes the step from the queue runs it. A thread in help() may have taken it before
+            // this worker.
             if (ready.remove(step)) {
                 run(step);
             }

@@ -24,10 +24,10 @@ import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each handler all its changes from the log, once and in order, whenever the handler is registered. Each state
- * machine has its own {@code HandlerRegistry}; the registrations themselves are in the {@link LocalRegistry}. Runs on
- * the group's thread, unless a method says otherwise. Voted handlers are called through the {@link HandlerExecutor},
- * inline handlers directly.
+ * Delivers to each handler all changes of its type from the log, exactly once and in order, no matter when the handler
+ * is registered. Each state machine has its own {@code HandlerRegistry}; the registrations themselves are in the
+ * {@link LocalRegistry}. Runs on the group's thread unless a method is documented otherwise. The handlers of voted
+ * changes are called through the {@link HandlerExecutor}, and inline handlers are called directly.
  */
 final class HandlerRegistry {
 
@@ -39,15 +39,15 @@ final class HandlerRegistry {
     private final MemberId self;
     private final Map<String, HandlerSlot> slots = new TreeMap<>();
 
-    /** The keys of the slots, for other threads. */
+    /** A thread-safe copy of the keys of {@code slots}, which other threads may read. */
     private final Set<String> types = ConcurrentHashMap.newKeySet();
 
     /**
-     * The handlers that are ahead of this state machine while it replays the log. They get no calls until it has caught
-     * up.
+     * The handlers that have already seen more changes than this state machine has applied while it replays the log.
+     * They are not called until the replay has caught up with them.
      */
     private List<RegisteredHandler> ahead = List.of();
-    /** The history that they have seen. */
+    /** The tip of the history that the handlers in {@code ahead} have already seen. */
     private HashChain.Tip seen = new HashChain.Tip(0, new byte[0]);
 
     private volatile boolean superseded;
@@ -63,7 +63,7 @@ final class HandlerRegistry {
         this.self = context.group().self();
     }
 
-    /** The types that count towards the limit. Any thread. */
+    /** Returns the change types that count towards the limit on the number of types. May be called on any thread. */
     Set<String> types() {
         return types;
     }
@@ -74,16 +74,16 @@ final class HandlerRegistry {
     }
 
     /**
-     * Another state machine serves the handlers from now on. They prepare nothing more for this one, but still get its
-     * decisions. Any thread.
+     * Records that another state machine serves the handlers from now on. The handlers prepare no further changes for
+     * this state machine, but still receive its decisions. May be called on any thread.
      */
     void supersede() {
         superseded = true;
     }
 
     /**
-     * This member is being ejected. The next state machine discards the handlers' state, and their queued calls. Any
-     * thread.
+     * Marks the handlers' state as untrustworthy because this member is being ejected. The next state machine discards
+     * the handlers' state and their queued calls. May be called on any thread.
      */
     void distrust() {
         distrusted = true;
@@ -94,8 +94,8 @@ final class HandlerRegistry {
     }
 
     /**
-     * Notes which handlers of the previous state machine have seen more than this one's history. Called before
-     * {@link #begin}.
+     * Records which handlers of the previous state machine have seen a longer history than this state machine has. Must
+     * be called before {@link #begin}.
      */
     void succeed(HandlerRegistry previous, HashChain.Tip itsTip, HashChain.Tip tip) {
         boolean wasReplaying = !previous.ahead.isEmpty();
@@ -114,7 +114,10 @@ final class HandlerRegistry {
         return slot != null && slot.registered().equals(Optional.of(registered));
     }
 
-    /** The history has grown. If it is now what the handlers have seen, they continue with their own state. */
+    /**
+     * Called whenever the history has grown. If it now equals the history that the handlers in {@code ahead} have seen,
+     * those handlers are attached again and keep their own state.
+     */
     void reached(HashChain.Tip tip) {
         if (!ahead.isEmpty() && tip.count() >= seen.count()) {
             if (!distrusted && Arrays.equals(tip.hash(), seen.hash())) {
@@ -124,14 +127,17 @@ final class HandlerRegistry {
         }
     }
 
-    /** The handler will restore its own snapshot. */
+    /**
+     * Takes a snapshot of the handler, so that the handler restores its own state rather than the group's when it is
+     * attached.
+     */
     private void keepOwnState(RegisteredHandler registered) {
         slot(registered.type()).detach(capture(registered));
     }
 
     /**
-     * Attaches the handlers that were ahead. If the group's history does not contain theirs, they get the group's
-     * state.
+     * Attaches the handlers that were ahead of the replay. If the group's history does not contain the history that
+     * they have seen, they receive the group's state.
      */
     void endReplay() {
         List<RegisteredHandler> waiting = ahead;
@@ -139,7 +145,10 @@ final class HandlerRegistry {
         waiting.forEach(registered -> follow(registered.type()));
     }
 
-    /** A registration was closed. Completes when its handler has had its last call. Any thread. */
+    /**
+     * Detaches the handler whose registration was closed. The future completes after the last call of that handler. May
+     * be called on any thread.
+     */
     CompletableFuture<?> closed(String type) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         context.execute(() -> {
@@ -149,7 +158,10 @@ final class HandlerRegistry {
         return CompletableFuture.anyOf(done, ended).thenCompose(either -> registry.rolledBack(type));
     }
 
-    /** A handler was registered, or its state is ready. Any thread. */
+    /**
+     * Schedules an update of the handler that serves the type. Called when a handler was registered, or when the state
+     * that it must restore has become available. May be called on any thread.
+     */
     void registrationChanged(String type) {
         context.execute(() -> follow(type));
     }
@@ -159,14 +171,17 @@ final class HandlerRegistry {
         registry.handlers().forEach(registered -> follow(registered.type()));
     }
 
-    /** The handlers get no more decisions from this state machine. */
+    /**
+     * Stops delivering this state machine's decisions to the handlers, and rolls back the changes that are still
+     * undecided.
+     */
     void stop() {
         stopped = true;
         rollBackUndecided();
         ended.complete(true);
     }
 
-    /** Executes an inline change. The submitter gets the result, or the reason for the failure. */
+    /** Executes an inline change. Returns the result for the submitter, or the reason for the failure. */
     InlineChangeCodec.Done inline(ChangeExecution execution) {
         HandlerSlot slot = slot(execution.type());
         CommittedChange change = new CommittedChange(copy(execution), Optional.empty());
@@ -182,7 +197,8 @@ final class HandlerRegistry {
     /**
      * Lets the handler prepare a change.
      *
-     * @param answer receives the answer on another thread, or at once if there is no handler
+     * @param answer receives the answer on another thread. It receives a failure immediately if there is no handler, or
+     *     if the handlers are too far behind. It may never be called once this registry is stopped or superseded
      */
     void prepare(PendingChange change, Consumer<ByteBuffer> answer) {
         String type = change.proposal().type();
@@ -211,7 +227,10 @@ final class HandlerRegistry {
         });
     }
 
-    /** Lets the handler commit a change, and keeps it for a later handler. */
+    /**
+     * Lets the current handler commit a change, and adds the change to the backlog for any handler that is registered
+     * later.
+     */
     void commit(ChangeScope scope, CommittedChange change) {
         HandlerSlot slot = slot(scope.type());
         RegisteredHandler registered = slot.registered().orElse(null);
@@ -226,12 +245,15 @@ final class HandlerRegistry {
         }
     }
 
-    /** The submitter may have had the other kind of handler. The change is part of the state all the same. */
+    /**
+     * Delivers a committed change to a handler. The submitter may have had the other kind of handler (inline or voted),
+     * but the change is delivered anyway because it is part of the replicated state.
+     */
     private void deliver(RegisteredHandler registered, CommittedChange change) {
         ChangeExecution execution = change.execution();
         boolean wasPrepared = registered.prepared().remove(execution.receipt().index()) != null;
         if (registered.isReleased() && !wasPrepared) {
-            // The next handler gets it from the backlog.
+            // The handler is closed. The next handler receives this change from the backlog.
             return;
         }
         if (registered.handler() instanceof InlineHandler inline) {
@@ -242,7 +264,7 @@ final class HandlerRegistry {
         }
     }
 
-    /** Lets the handler that has prepared a change roll it back, unless it already has. */
+    /** Lets the handler that prepared a change roll it back, unless the handler has already rolled it back. */
     void rollback(PendingChange change, Decision decision) {
         ChangeScope scope = change.proposal().scope();
         change.preparer().ifPresent(preparer -> post(scope, preparer, () -> undo(preparer, decision)));
@@ -261,8 +283,8 @@ final class HandlerRegistry {
     }
 
     /**
-     * Ends every change that a handler has prepared, after its queued steps. This step runs even if an ejection
-     * discards those.
+     * Rolls back every change that the handler has prepared, after the handler's queued steps have run. The rollback
+     * runs even if an ejection discards the queued steps.
      */
     private void rollBackUndecided(RegisteredHandler registered) {
         if (registered.handler() instanceof InlineHandler
@@ -287,19 +309,25 @@ final class HandlerRegistry {
         return new Decision(execution.receipt(), execution.receipt().index(), status, List.of());
     }
 
-    /** See {@link HandlerSlot#checkpoint}. */
+    /**
+     * Stores a completed checkpoint of a type, and clears any reported checkpoint failure. See
+     * {@link HandlerSlot#checkpoint}.
+     */
     void checkpoint(String type, byte[] state, long laterBytes) {
         counters.checkpoints.increment();
         context.clear(checkpointKey(type));
         slot(type).checkpoint(state, laterBytes);
     }
 
-    /** The handler that serves a type now. */
+    /** Returns the handler that currently serves the type, if any. */
     Optional<RegisteredHandler> attached(String type) {
         return slot(type).registered();
     }
 
-    /** Reports this member's handler until it is replaced, or some member has written a checkpoint of its type. */
+    /**
+     * Raises a condition to report that this member's handler could not write a checkpoint. The condition lasts until
+     * the handler is replaced or some member writes a checkpoint of the type.
+     */
     void checkpointFailed(RegisteredHandler registered, String why) {
         String type = registered.type();
         if (isAttached(registered)) {
@@ -316,7 +344,7 @@ final class HandlerRegistry {
         return "checkpoint of " + type;
     }
 
-    /** The current state of all types; see {@link SavedHandlerState}. */
+    /** Returns the current state of all change types; see {@link SavedHandlerState}. */
     List<SavedHandlerState> save() {
         List<SavedHandlerState> saved = new ArrayList<>();
         slots.forEach((type, slot) -> {
@@ -342,12 +370,15 @@ final class HandlerRegistry {
         });
     }
 
-    /** Runs steps of user code that are ready on the calling thread, until the future is done or no step is ready. */
+    /** Runs ready steps of user code on the calling thread, until the future is done or no step is ready. */
     void helpUntilDone(CompletableFuture<?> future) {
         registry.executor().helpUntil(future::isDone);
     }
 
-    /** Makes the handler that is registered now the one that serves the type. */
+    /**
+     * Brings the type's slot in line with the current registration: detaches a handler that was closed, and attaches
+     * the handler that is registered now.
+     */
     private void follow(String type) {
         HandlerSlot slot = slot(type);
         Optional<RegisteredHandler> wanted = registry.registered(type);
@@ -372,12 +403,12 @@ final class HandlerRegistry {
             return;
         }
         slot.attach(registered);
-        // A handler that has served before has to forget its state, even if the group has none for it.
+        // A handler that was attached before must be reset to an empty state if the group has no state for it.
         boolean again = registered.used().getAndSet(true);
         Optional<CompletableFuture<byte[]>> empty = again || kept.fallback().isPresent()
                 ? Optional.of(CompletableFuture.completedFuture(new byte[0]))
                 : Optional.empty();
-        // One step, because the backlog may be much longer than the limit of steps.
+        // Catch up in a single step, because the backlog may hold far more changes than the limit on waiting steps.
         Runnable catchUp = () -> {
             SavedHandlerState usable = kept.usable();
             guard(registered, () -> restore(handler, usable.state().or(() -> empty)));
@@ -394,7 +425,10 @@ final class HandlerRegistry {
         }
     }
 
-    /** The state of a type after the changes that are committed so far. Fails if this member has no handler for it. */
+    /**
+     * Captures the state of a type, including all changes committed so far. The future fails if this member has no
+     * handler for the type.
+     */
     CompletableFuture<byte[]> capture(String type) {
         return slot(type)
                 .registered()
@@ -459,7 +493,10 @@ final class HandlerRegistry {
         }
     }
 
-    /** Many handlers have no result, and no state. They may return null instead of an empty buffer. */
+    /**
+     * Replaces null with an empty buffer. Many handlers have no result and no state, so they are allowed to return
+     * null.
+     */
     private static ByteBuffer resultOf(@Nullable ByteBuffer returned) {
         return returned == null ? Handler.EMPTY : returned;
     }
@@ -495,7 +532,10 @@ final class HandlerRegistry {
         clearBacklogIfShort();
     }
 
-    /** Waits for half of the limit, so that a backlog near the limit does not flood the log. Any thread. */
+    /**
+     * Clears the backlog condition if the number of unfinished steps is at most half the limit. The margin prevents a
+     * backlog near the limit from flooding the log with raised and cleared conditions. May be called on any thread.
+     */
     private void clearBacklogIfShort() {
         if (registry.executor().unfinished() <= Limits.STEPS / 2) {
             context.clear(BACKLOG_KEY);
@@ -506,14 +546,15 @@ final class HandlerRegistry {
         context.work(() -> {
             task.run();
             present().clearBacklogIfShort();
-            // The workers of a node that has left accept no new tasks, so this one runs the remaining steps.
+            // After the node has left the group, the worker pool accepts no new tasks, so this worker runs the
+            // remaining steps.
             registry.executor().helpUntil(() -> !present().stopped);
         });
     }
 
     /**
-     * A handler that fails where it must not has lost the group's state. The member asks to be ejected and fetches the
-     * state again.
+     * Runs a step that must not fail (commit, rollback or restore). If the step throws, the handler's state no longer
+     * matches the group's, so this member asks to be ejected and fetches the state again.
      */
     private void guard(RegisteredHandler registered, Runnable step) {
         try {
@@ -527,13 +568,16 @@ final class HandlerRegistry {
         }
     }
 
-    /** Any thread. */
+    /** Counts and logs a failure of a handler. May be called on any thread. */
     private void failed(String type, String how, Throwable cause) {
         counters.handlerFailures.increment();
         context.logFailure("the handler of change type '" + type + "' " + how, cause);
     }
 
-    /** Ejects the present incarnation, which may have taken over the handlers' state from this one. Any thread. */
+    /**
+     * Ejects the current incarnation of this member, which may be a later one that has taken over the handlers' state
+     * from this registry. May be called on any thread.
+     */
     private void eject(String why) {
         if (!isDiscarded()) {
             distrust();

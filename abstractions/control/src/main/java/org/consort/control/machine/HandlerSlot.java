@@ -12,27 +12,27 @@ final class HandlerSlot {
     private Optional<RegisteredHandler> registered = Optional.empty();
 
     /**
-     * The last checkpoint, or the state that this member has joined with. It is kept beside a handler, which may fail
-     * to hand over.
+     * The last checkpoint, or the state that this member received when it joined. It is kept even while a handler is
+     * attached, because the handler may fail to return its snapshot.
      */
     private Optional<CompletableFuture<byte[]>> state = Optional.empty();
 
     private final List<CommittedChange> backlog = new ArrayList<>();
 
     /**
-     * The last snapshot of a closed handler. With it, the next one need not repeat the first {@link #handedOver}
-     * changes.
+     * The last snapshot of a closed handler. The next handler starts from this snapshot and skips the first
+     * {@link #handedOver} changes of the backlog.
      */
     private Optional<CompletableFuture<byte[]>> handover = Optional.empty();
 
     private int handedOver;
 
-    /** A slot without a handler, state or backlog. */
+    /** Returns a slot without a handler, state or backlog. */
     static HandlerSlot empty() {
         return new HandlerSlot();
     }
 
-    /** A slot that another member saved, and that waits for a handler. */
+    /** Returns a slot with the state and backlog that another member saved. It has no handler yet. */
     static HandlerSlot of(SavedHandlerState saved) {
         HandlerSlot slot = new HandlerSlot();
         slot.state = saved.state();
@@ -53,20 +53,26 @@ final class HandlerSlot {
         return registered.isEmpty() && state.isEmpty() && backlog.isEmpty() && handover.isEmpty();
     }
 
-    /** Attaches a handler. The caller brings it up to date with what {@link #kept} returned before. */
+    /**
+     * Attaches a handler. The caller must first call {@link #kept}, and bring the handler up to date with the returned
+     * state and backlog.
+     */
     void attach(RegisteredHandler handler) {
         registered = Optional.of(handler);
         handover = Optional.empty();
     }
 
-    /** Detaches the handler. The future completes with the handler's state. */
+    /** Detaches the handler, and keeps {@code saved}, the future of its final snapshot, for the next handler. */
     void detach(CompletableFuture<byte[]> saved) {
         registered = Optional.empty();
         handover = Optional.of(saved);
         handedOver = backlog.size();
     }
 
-    /** The state and backlog that this member has without asking its present handler. */
+    /**
+     * Returns the stored state and the backlog of changes since that state, without asking the current handler for a
+     * snapshot.
+     */
     SavedHandlerState kept(String type) {
         SavedHandlerState logged = new SavedHandlerState(type, state, backlog);
         return handover.isEmpty()

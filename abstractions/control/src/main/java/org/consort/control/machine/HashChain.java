@@ -18,8 +18,8 @@ import org.consort.internal.Digests;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The history as a hash chain: each link's hash covers its change, its decision and the previous link. The group's
- * thread appends, any thread reads.
+ * The history as a hash chain: each link's hash covers its change, its decision and the previous link. Only the group's
+ * thread appends links, but any thread may read.
  */
 final class HashChain {
 
@@ -30,15 +30,15 @@ final class HashChain {
     private final ByteBuffer fixed = ByteBuffer.allocate(45).order(ByteOrder.LITTLE_ENDIAN);
     private volatile Tip tip = new Tip(0, new byte[HASH_BYTES]);
 
-    /** Keeps this many of the newest records. */
+    /** Creates an empty chain that retains the given number of most recent records. */
     HashChain(int records) {
         kept = new AtomicReferenceArray<>(records);
     }
 
-    /** What the hash covers besides the bytes of the change. */
+    /** The metadata of a decided change, which its hash covers in addition to the bytes of the change. */
     record Facts(Receipt receipt, long decidedAt, String type, MemberId origin, Decision.Status status) {}
 
-    /** One kept record; the array is never changed. */
+    /** One retained record of the history. The hash array is never modified. */
     record Link(long number, Facts facts, byte[] hash) {}
 
     /** The newest link's number and hash. */
@@ -67,13 +67,13 @@ final class HashChain {
         return tip;
     }
 
-    /** The newest link as users see it. */
+    /** Returns the number and hash of the newest link, as the public API presents them. */
     HistoryHead head() {
         Tip now = tip;
         return new HistoryHead(now.count, hex(now.hash));
     }
 
-    /** The links that are kept, oldest first, up to the tip. */
+    /** Returns the retained links up to the tip, oldest first. */
     List<Link> links() {
         return links(tip);
     }
@@ -111,7 +111,8 @@ final class HashChain {
             if (link != null && link.number == number) {
                 links.add(link);
             } else {
-                // Overwritten during this read, or never adopted: only the links after it have no gap.
+                // This link was overwritten during the read, or was not part of the restored state. Drop the earlier
+                // links so that the result has no gap.
                 links.clear();
             }
         }

@@ -6,10 +6,10 @@ import org.consort.models.Names;
 import org.consort.models.Responses;
 import org.consort.spi.ByteWriter;
 
-/** Encodes inline changes. This is the fast path: only the type and the argument. */
+/** Encodes inline changes. They are the fast path, so their entries contain only the type and the argument. */
 final class InlineChangeCodec {
 
-    /** Kinds of responses: the first byte. */
+    /** The kinds of responses. The first byte of a response holds its kind. */
     static final int SUCCEEDED = Responses.FIRST_OWN_KIND;
 
     private static final int FAILED = SUCCEEDED + 1;

@@ -5,13 +5,13 @@ import org.consort.control.Change;
 /** Limits of the replicated state machine. They must be the same at every member, so they are not configurable. */
 final class Limits {
 
-    /** Maximum number of changes between entry and decision; more are refused. */
+    /** Maximum number of changes that are in the log but not yet decided. Further changes are refused. */
     static final int PENDING = 1024;
 
-    /** Maximum total size of their entries, in bytes. */
+    /** Maximum total size of the log entries of all undecided changes, in bytes. */
     static final int PENDING_BYTES = 16 << 20;
 
-    /** Maximum size of an entry: an argument and its description. */
+    /** Maximum size of the log entry of a change: the argument plus the change's metadata. */
     static final int ENTRY_BYTES = Change.ARGUMENT_LIMIT + (1 << 17);
 
     /** Maximum number of targets of a change, and of members of a view. */
@@ -23,12 +23,12 @@ final class Limits {
     /** Maximum size of a handler's state. */
     static final int STATE_BYTES = 64 << 20;
 
-    /** Maximum size of the replicated core of a snapshot. */
+    /** Maximum size of the core of a snapshot, which holds the history, the members and the pending changes. */
     static final int CORE_BYTES = 128 << 20;
 
     /**
-     * Number of waiting steps of user code beyond which a member prepares no more changes. Beyond twice this number it
-     * asks to be ejected, because it can only catch up by adopting the group's state.
+     * The number of waiting steps of user code above which a member stops preparing changes. Above twice this number,
+     * the member asks to be ejected, because it can then catch up only by adopting the group's state.
      */
     static final int STEPS = 1 << 11;
 

@@ -21,8 +21,8 @@ import org.consort.spi.ThreadRole;
 import org.consort.spi.model.AwaitedRegistration;
 
 /**
- * What one node keeps for a group across its state machines: registered handlers and rules, callers that wait for
- * changes, and the order in which user code runs. Any thread.
+ * Holds the local state that one node keeps for a group across its state machines: the registered handlers and rules,
+ * the callers that wait for changes, and the order in which user code runs. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCounters> {
 
@@ -34,7 +34,8 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
     private final PendingCallers<CompletableFuture<Outcome<Decision>>> callers = new PendingCallers<>();
 
     /**
-     * For each type, a future of its last rollbacks. All versions of this bundle share the map, but not the executor.
+     * For each change type, a future that completes when its most recent rollbacks have run. All versions of this
+     * bundle share this map, because they do not share the executor that would otherwise order the calls.
      */
     private volatile Map<String, Object> rollbacks = new ConcurrentHashMap<>();
 
@@ -42,13 +43,19 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         super(new ControlCounters());
     }
 
-    /** The next state machine takes over the registered handlers, and is notified of later ones. */
+    /**
+     * Detaches the replaced state machine from the handlers. The next state machine takes over the registered handlers,
+     * and is notified of later registrations.
+     */
     @Override
     protected void replaced(ControlStateMachine machine) {
         machine.handlers().supersede();
     }
 
-    /** Shared by all state machines, so the calls of the next one reach a handler after those of the previous one. */
+    /**
+     * Returns the executor that all state machines share, so that a handler receives the calls of a new state machine
+     * only after the calls of the previous one.
+     */
     HandlerExecutor executor() {
         return executor;
     }
@@ -61,7 +68,10 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         rollbacks.put(type, done);
     }
 
-    /** Completes when the type's earlier handlers have rolled back what they had prepared. */
+    /**
+     * Returns a future that completes when the type's earlier handlers have rolled back the changes that they had
+     * prepared.
+     */
     CompletableFuture<?> rolledBack(String type) {
         return (CompletableFuture<?>) rollbacks.getOrDefault(type, HandlerExecutor.NOW);
     }
@@ -92,7 +102,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
                     .orElse(HandlerExecutor.NOW)
                     .thenRun(() -> registered.released().complete(true));
         }
-        // A handler can't wait for itself.
+        // Do not wait if close() is called on the group's thread or by the handler itself, because that would deadlock.
         if (!ThreadRole.EVENT_LOOP.isCurrent() && !executor.isInStepOf(type)) {
             Blocking.awaitUninterruptibly(registered.released(), CLOSE_NANOS);
             registered.released().complete(true);

@@ -19,7 +19,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A change between its entry and its decision. Snapshots contain its replicated part; the rest is local to this member.
+ * A change that is in the log but not yet decided. Snapshots contain its replicated fields; the other fields are local
+ * to this member.
  */
 final class PendingChange {
 
@@ -38,7 +39,10 @@ final class PendingChange {
 
     private boolean judged;
 
-    /** The entry has to be a copy, without its kind. */
+    /**
+     * Creates a pending change. The caller must pass a private copy of the log entry, without the leading byte that
+     * holds the entry's kind.
+     */
     PendingChange(Receipt receipt, MemberId origin, ByteBuffer entry, List<TargetState> targets) {
         this.receipt = receipt;
         this.origin = origin;
@@ -71,7 +75,7 @@ final class PendingChange {
         return targets;
     }
 
-    /** The bytes in the log. */
+    /** Returns the change as it is encoded in its log entry. */
     ByteBuffer entry() {
         return entry.duplicate();
     }
@@ -106,12 +110,15 @@ final class PendingChange {
         return DecisionArithmetic.verdict(proposal.rule(), proposal.deterministic(), results());
     }
 
-    /** Whether a registered function has to decide, and has all the answers that it needs. */
+    /**
+     * Returns true if a registered decision function must decide this change, and every target has answered or been
+     * lost.
+     */
     boolean awaitsJudgement() {
         return proposal.rule() instanceof CommitRule.Named && isComplete();
     }
 
-    /** Returns true the first time only. */
+    /** Records that this member is evaluating the decision function. Returns true only on the first call. */
     boolean takeJudgement() {
         boolean first = !judged;
         judged = true;

@@ -11,11 +11,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * A handler that a user registered. Every state machine uses it until its registration is closed.
  *
- * @param used whether a state machine has given it changes or a state, which it has to forget before it serves another
- * @param prepared the changes for which it got {@code prepare}, but neither {@code commit} nor {@code rollback}, by
- *     index
- * @param released completes when {@code close} stops waiting. The owner may then clear the state, so nothing that the
- *     handler returns counts any more
+ * @param used whether a state machine has given the handler changes or a state; if so, the handler must be reset before
+ *     it serves another state machine
+ * @param prepared the changes for which the handler has received {@code prepare}, but neither {@code commit} nor
+ *     {@code rollback}, by log index
+ * @param released completes when {@code close} stops waiting for the handler. The owner may then clear the handler's
+ *     state, so anything that the handler returns afterwards is ignored
  */
 record RegisteredHandler(
         String type,
@@ -33,7 +34,7 @@ record RegisteredHandler(
         return released.isDone();
     }
 
-    /** Each registration is distinct, even if its handler is not. */
+    /** Compares by identity, so that two registrations of the same handler are distinct. */
     @Override
     public boolean equals(@Nullable Object other) {
         return this == other;

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The state of one type's handlers at one index.
+ * The saved state of one change type at one log index.
  *
- * @param state the handler's snapshot; steps of the handler that were decided before that index may have to run first.
- *     Empty if there never was a handler.
- * @param backlog changes that were committed since, oldest first
- * @param fallback an older state with a longer backlog, in case the handler is closed first, or can't return its
- *     snapshot
+ * @param state the handler's snapshot, which may not be available until the handler has run its steps for the changes
+ *     decided before that index; empty if the type never had a handler
+ * @param backlog the changes that were committed after the snapshot, oldest first
+ * @param fallback an older state with a longer backlog, for use if the handler is closed before it takes the snapshot,
+ *     or fails to return it
  */
 record SavedHandlerState(
         String type,
@@ -27,7 +27,7 @@ record SavedHandlerState(
         this(type, state, backlog, Optional.empty());
     }
 
-    /** The fallback if the snapshot has failed, else this. */
+    /** Returns the fallback if taking the snapshot has failed and a fallback exists, otherwise this state. */
     SavedHandlerState usable() {
         return state.filter(CompletableFuture::isCompletedExceptionally)
                 .flatMap(failed -> fallback)

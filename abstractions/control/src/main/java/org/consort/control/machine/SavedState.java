@@ -39,7 +39,10 @@ record SavedState(
     private static final SnapshotFormat FORMAT = new SnapshotFormat(ControlFactory.NAME, 0x43504331);
     private static final long HANDLER_SECONDS = 30;
 
-    /** The replicated part: the same bytes at all members that keep the same number of records. */
+    /**
+     * Encodes the core of the state: history, members and pending changes. The bytes are identical at all members that
+     * retain the same number of history records.
+     */
     ByteBuffer core() {
         ByteWriter out = new ByteWriter(4096 + pendingChanges.remaining() + 160 * links.size());
         out.putLong(tip.count()).putRaw(tip.hash()).putList(links, ValueCodec::link);
@@ -95,7 +98,7 @@ record SavedState(
         List<Member> members = core.getList(Limits.TARGETS, ValueCodec::viewMember);
         ByteBuffer pendingChanges = core.getRestView();
         readPending(pendingChanges);
-        // Handlers that are registered before a node has joined may exceed the limit of types.
+        // Allow more types than the limit, because handlers that are registered before a node has joined can exceed it.
         for (int left = in.count(Limits.TYPES * Limits.TARGETS); left > 0; left--) {
             types.add(readType(in));
         }
@@ -108,7 +111,7 @@ record SavedState(
         return new SavedState(tip, links, members, pendingChanges, types, checkpoints);
     }
 
-    /** The pending changes, as new objects on each call. */
+    /** Decodes the pending changes. Each call returns new objects. */
     List<PendingChange> readPending() {
         return readPending(pendingChanges);
     }

@@ -30,8 +30,8 @@ final class StateSnapshot implements Snapshot {
     }
 
     /**
-     * Runs steps itself: if all workers are busy, or this thread is the worker (as in the simulator), waiting alone
-     * would never end.
+     * Waits briefly for the handlers' states, and then runs the ready handler steps on this thread. Merely waiting
+     * could block forever if all workers are busy, or if this thread is itself the worker, as in the simulator.
      */
     private void help(CompletableFuture<?> states) {
         try {
@@ -41,7 +41,7 @@ final class StateSnapshot implements Snapshot {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
-            // SavedState.writeTo reports it, with the type's name.
+            // Ignore the failure here. SavedState.writeTo reports it together with the name of the change type.
             return;
         }
     }

@@ -35,7 +35,10 @@ final class TargetAnswer {
                 .buffer();
     }
 
-    /** Never throws: a malformed answer is a failed result, the same at every member. */
+    /**
+     * Decodes a member's answer. Never throws: a malformed answer becomes a failed result, which is the same at every
+     * member.
+     */
     static Result read(MemberId member, ByteBuffer answer) {
         if (!answer.hasRemaining() || answer.remaining() > Result.VALUE_LIMIT + 1) {
             return failure(member, "the answer was malformed");

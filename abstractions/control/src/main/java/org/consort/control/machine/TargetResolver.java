@@ -8,8 +8,8 @@ import org.consort.MemberId;
 import org.consort.control.Target;
 
 /**
- * Resolves a {@link Target} to its {@link TargetState}s: oldest member first, then names that no member has, which are
- * lost from the start.
+ * Resolves a {@link Target} to a list of {@link TargetState}s. The selected members come first, oldest first. They are
+ * followed by the target names that match no member, which count as lost from the start.
  */
 final class TargetResolver {
 

@@ -8,7 +8,9 @@ import org.consort.control.Result;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
-/** One target of a change, and its answer or loss. */
+/**
+ * One target member of a change. It records the member's answer, or that the member left the view before it answered.
+ */
 final class TargetState {
 
     static final int ABSENT = -1;
@@ -37,7 +39,10 @@ final class TargetState {
         return answer.isEmpty() && !lost;
     }
 
-    /** Only the first answer counts. An answer is ignored if the log contains the member's loss before it. */
+    /**
+     * Records the member's answer. Only the first answer counts, and an answer is ignored if the member was lost
+     * earlier in the log.
+     */
     void answered(ByteBuffer bytes) {
         if (isOpen()) {
             answer = Optional.of(TargetAnswer.copy(bytes));

@@ -21,7 +21,7 @@ final class ValueCodec {
 
     private ValueCodec() {}
 
-    /** A member of a view, without its addresses. */
+    /** Writes a member of a view, without its addresses. */
     static void viewMember(ByteWriter out, Member member) {
         out.putInt(member.ordinal());
         out.putId(member.id());

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Members a and b have handlers. Member c has none, but must always be able to provide the state. */
+/**
+ * Tests checkpoints of the handlers' state. Members a and b have handlers. Member c has no handlers, but must always be
+ * able to provide the state to a joiner.
+ */
 class CheckpointsTest {
 
     private final TestLog log =

@@ -23,7 +23,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The owner of a handler clears its state as soon as {@code close} returns, as a component does when it is deactivated.
+ * Tests the closing of handlers. In these tests, the owner of a handler clears the handler's state as soon as
+ * {@code close} returns, as a component does when it is deactivated.
  */
 class ClosedHandlersTest {
 
@@ -122,7 +123,10 @@ class ClosedHandlersTest {
         assertTimeout(Duration.ofSeconds(4), log::settle);
     }
 
-    /** The member works only when the owner's thread waits, or has ended. */
+    /**
+     * Runs {@code deactivate} on another thread, and runs the member's work only once that thread is waiting or has
+     * ended.
+     */
     private static void runBeside(Runnable deactivate, Runnable member) throws InterruptedException {
         Thread owner = new Thread(deactivate);
         owner.start();
@@ -134,7 +138,7 @@ class ClosedHandlersTest {
         owner.join();
     }
 
-    /** Returns the task that closes and clears the handler. */
+    /** Registers a handler and commits one change. Returns a task that closes the handler and then clears its state. */
     private Runnable commitOneChange(String type) {
         first = new Recorder(type, "a");
         first.registration = a.control().register(type, first.handler());

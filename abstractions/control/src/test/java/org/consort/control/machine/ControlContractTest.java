@@ -16,7 +16,7 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.abstraction.AbstractionContract;
 import org.consort.testkit.sim.SeededRandom;
 
-/** Peer-to-peer control meets the contract of all models. */
+/** Runs the contract tests that all models must pass against the peer-to-peer control model. */
 class ControlContractTest extends AbstractionContract {
 
     private static final String VOTED = "voted";
@@ -27,7 +27,7 @@ class ControlContractTest extends AbstractionContract {
         return new ControlFactory();
     }
 
-    /** Inline changes, voted ones that open and wait, and some malformed ones. */
+    /** Returns a random payload: an inline change, a voted change that stays undecided, or malformed bytes. */
     @Override
     protected ByteBuffer payload(SeededRandom random) {
         ByteBuffer argument = ByteBuffer.wrap(new byte[] {(byte) random.below(100)});
@@ -57,7 +57,10 @@ class ControlContractTest extends AbstractionContract {
         return Optional.of(Outcome.of(((Control) api).submit(Change.of(VOTED, "x"))));
     }
 
-    /** Reports what it executes, and the sum so far, which reveals a state that differs from the group's. */
+    /**
+     * A handler that reports each change it executes together with the running sum. The sum reveals if the handler's
+     * state differs from the group's.
+     */
     private static final class Sum implements InlineHandler {
         private final Consumer<String> heard;
         private int sum;

@@ -25,7 +25,7 @@ import org.consort.control.Target;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The outcomes of changes, case by case. */
+/** Tests each possible outcome of a change. */
 class ControlTest {
 
     private final TestLog log = TestLog.of("a", "b", "c").withHandlers();
@@ -250,7 +250,7 @@ class ControlTest {
     void member_reports_a_condition_while_its_handlers_lag_far_behind() {
         TestMember a = log.get("a");
         for (int i = 0; i <= Limits.STEPS; i++) {
-            // No worker runs these steps before the cluster settles.
+            // These steps stay queued, because no worker runs until log.settle() is called.
             a.machine.handlers().capture(Recorder.LOOSE);
         }
         a.control().submit(Change.of(Recorder.LOOSE, "x"));
@@ -337,8 +337,8 @@ class ControlTest {
     }
 
     /**
-     * Kotlin and some libraries throw checked exceptions that no signature declares. All members once left the group
-     * for that.
+     * Kotlin code and some libraries throw checked exceptions that no signature declares. Such an exception used to
+     * make all members leave the group.
      */
     @Test
     void undeclared_checked_exception_from_a_handler_becomes_a_failed_result() {

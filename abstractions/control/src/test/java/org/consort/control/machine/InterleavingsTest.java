@@ -28,9 +28,9 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs everything in random order: members at their own pace, executions, partial and repeated tallies, crashes, joins,
- * handlers that come and go, checkpoints, timers. {@link TestLog} checks after each step that members have the same
- * state at the same log position.
+ * Interleaves all kinds of events at random: members applying the log at different speeds, handler executions, partial
+ * and repeated vote tallies, crashes, joins, registering and closing of handlers, checkpoints and timers.
+ * {@link TestLog} checks after each step that members have the same state at the same log position.
  *
  * <p>Replay one failing schedule with {@code -Dconsort.seed=N}; run more with {@code -Dconsort.scale=N}.
  */
@@ -53,13 +53,16 @@ class InterleavingsTest {
         });
     }
 
-    /** This schedule ends before any member has applied the changes that only their time limits can decide. */
+    /**
+     * Replays a schedule that leaves changes which only a timeout can decide, and that ends before any member has
+     * applied those changes.
+     */
     @Test
     void changes_expire_if_their_submitters_and_their_decision_function_are_gone() {
         new Schedules(985994088, false).run();
     }
 
-    /** One schedule, all of it drawn from the seed. */
+    /** One random schedule of events, determined entirely by the seed. */
     private static final class Schedules {
 
         private final Random random;
@@ -134,7 +137,7 @@ class InterleavingsTest {
             } else if (dice < 39) {
                 any().fireTimers();
             } else if (dice < 42 && !former.isEmpty()) {
-                // Work of an incarnation may continue long after the next one has begun.
+                // A worker task of an old incarnation may still run long after the next incarnation has started.
                 take(former.get(random.nextInt(former.size())).work());
             } else {
                 advance(any());
@@ -191,7 +194,7 @@ class InterleavingsTest {
                 case 0 -> take(member.work());
                 case 1 -> take(member.callbacks());
                 case 2 -> {
-                    // Tasks of the group's thread keep their order.
+                    // Tasks on the group's thread always run in FIFO order.
                     if (!member.tasks().isEmpty()) {
                         member.tasks().remove(0).run();
                     }
@@ -228,7 +231,8 @@ class InterleavingsTest {
                 TestMember victim = any();
                 log.crash(victim.self().name());
                 if (closesHandlers) {
-                    // It leaves, so its handlers have to end what they have prepared.
+                    // Simulate a graceful leave, in which the member's handlers must commit or roll back their prepared
+                    // changes.
                     victim.stop();
                     former.add(victim);
                     closed.addAll(victim.handlers.values());
@@ -238,7 +242,7 @@ class InterleavingsTest {
             }
         }
 
-        /** Excludes a member that is alive. Its node rejoins as another member, with the same handlers. */
+        /** Excludes a live member. Its node rejoins as a new incarnation and keeps its handlers. */
         private void excludeOne() {
             if (log.members.size() > 2) {
                 TestMember victim = any();
@@ -251,7 +255,7 @@ class InterleavingsTest {
 
         private void joinOne() {
             if (log.members.size() < 6) {
-                // Names are reused: another incarnation of the same node is another member.
+                // Node names are reused on purpose: a new incarnation of a node counts as a different member.
                 String name = "" + (char) ('a' + joined++ % 6);
                 if (!log.members.containsKey(name)) {
                     Recorder.registerAll(log.join(name, any()));
@@ -276,8 +280,9 @@ class InterleavingsTest {
         }
 
         /**
-         * Changes of members that are gone have to be decided too. Only members that have applied the whole log know
-         * them all.
+         * Returns true if a call is incomplete or any member has an undecided change. This includes changes from
+         * members that have left, which must be decided too. A member sees all such changes only after it has applied
+         * the whole log.
          */
         private boolean isOpen() {
             return calls.keySet().stream().anyMatch(c -> !c.isDone())
@@ -326,7 +331,10 @@ class InterleavingsTest {
             });
         }
 
-        /** A diverged member would show that conflicting changes overlapped, or that a joiner adopted another state. */
+        /**
+         * Asserts that no target has diverged. Divergence would mean that conflicting changes overlapped, or that a
+         * joiner received a wrong state.
+         */
         private static void noneDiverged(Decision decision) {
             assertEquals(0, DecisionArithmetic.count(decision.results(), Result.Kind.DIVERGED), decision.toString());
         }

@@ -18,7 +18,7 @@ import org.consort.control.Target;
 import org.consort.spi.ByteWriter;
 import org.junit.jupiter.api.Test;
 
-/** What a member that joins later adopts, and what handlers that are registered later get. */
+/** Tests the state that is given to members that join late and to handlers that are registered late. */
 class JoinerTest {
 
     private final TestLog log = TestLog.of("a", "b").withHandlers();

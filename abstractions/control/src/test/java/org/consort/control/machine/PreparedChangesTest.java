@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A handler that stops serving before the decision ends what it has prepared, exactly once. */
+/**
+ * Tests that a handler which is closed or stopped before a change is decided still ends the prepared change, exactly
+ * once.
+ */
 class PreparedChangesTest {
 
     private final TestLog log = TestLog.of("a", "b").withHandlers();

@@ -15,8 +15,9 @@ import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 
 /**
- * A handler that remembers what was committed. Its result is a digest of what it remembers, so targets whose histories
- * differ have diverged. {@code fail@a} in an argument fails at member a, {@code differ@a} changes the result there.
+ * A test handler that records the committed changes. Its result is a digest of those changes, so targets with different
+ * histories are detected as diverged. An argument that contains {@code fail@a} fails at member a, and an argument that
+ * contains {@code differ@a} produces a different result at member a.
  */
 final class Recorder implements ChangeHandler {
 
@@ -28,7 +29,10 @@ final class Recorder implements ChangeHandler {
     final List<String> committed = new ArrayList<>();
     final List<String> rolledBack = new ArrayList<>();
     final Map<Long, String> prepared = new HashMap<>();
-    /** Rollbacks without a prepared change, and prepared changes that a restore has found. */
+    /**
+     * Counts protocol violations: rollbacks of a change that was not prepared, and changes that were still prepared
+     * when the state was restored.
+     */
     int unpaired;
 
     Registration registration = () -> {};
@@ -137,7 +141,7 @@ final class Recorder implements ChangeHandler {
         };
     }
 
-    /** The last committed value of the cell that an argument {@code key=value} names. */
+    /** Returns the last committed argument with the same key as the given {@code key=value} argument. */
     private String cell(String argument) {
         return committed.stream().filter(c -> key(c).equals(key(argument))).reduce("", (a, b) -> b);
     }

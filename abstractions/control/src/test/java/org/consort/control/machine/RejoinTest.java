@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Registrations and calls of users whose member is declared dead and rejoins. */
+/** Tests what happens to the application's registrations and pending calls when its member is excluded and rejoins. */
 class RejoinTest {
 
     private final TestLog log = TestLog.of("a", "b", "c").withHandlers();
@@ -126,7 +126,7 @@ class RejoinTest {
         log.settle();
         byte[] snapshot = c.save();
         int position = c.position;
-        // Enough for a checkpoint.
+        // These changes are large enough to trigger a checkpoint.
         for (int i = 0; i < 5; i++) {
             decideAt(c, Change.of("inline", "x".repeat(1_000_000)));
         }
@@ -139,7 +139,7 @@ class RejoinTest {
         }
         log.members.put("c", c);
 
-        // The first attempt ends in the middle of the replay.
+        // The first attempt to rejoin is aborted in the middle of the log replay.
         TestMember first = log.exclude("c");
         first.restore(snapshot, position);
         first.step();

@@ -20,8 +20,8 @@ import org.consort.spi.protocol.Tally;
 import org.consort.testkit.abstraction.OrderedEntry;
 
 /**
- * One log and the members that follow it, each at its own pace. Whatever the pace, any two members have the same state
- * at the same log position. This is checked after every step.
+ * A simulated log and the members that apply it, each at its own speed. After every step, this class checks that all
+ * members have the same state at the same log position.
  */
 final class TestLog {
 
@@ -35,7 +35,7 @@ final class TestLog {
     private final Map<Integer, String> stateAt = new TreeMap<>();
     private int nextOrdinal;
 
-    /** For tests with so many open changes that comparing after every step takes too long. */
+    /** True to skip the state comparison after each step, which is too slow in tests with very many pending changes. */
     boolean unchecked;
 
     Checkpoints.Sizes sizes = Checkpoints.Sizes.DEFAULT;
@@ -61,14 +61,14 @@ final class TestLog {
         return Objects.requireNonNull(members.get(name), name);
     }
 
-    /** Registers the handlers that tests use. */
+    /** Registers the {@code Recorder} handlers at all members. */
     TestLog withHandlers() {
         members.values().forEach(Recorder::registerAll);
         settle();
         return this;
     }
 
-    /** Runs everything that is pending, in order, until nothing is left. */
+    /** Runs all pending submissions, log entries and tasks in order, until all members are idle. */
     void settle() {
         boolean busy = true;
         while (busy) {
@@ -106,26 +106,37 @@ final class TestLog {
         install(left);
     }
 
-    /** Adds a member with a sponsor's state. The entry of its view comes last. */
+    /**
+     * Adds a new member that starts from the sponsor's state, and appends the view that contains the new member to the
+     * log.
+     */
     TestMember join(String name, TestMember sponsor) {
         TestMember joiner = TestMember.first(this, member(nextOrdinal++, name, Map.of("role", "worker")));
         admit(joiner, sponsor);
         return joiner;
     }
 
-    /** Excludes a member from the view. Returns its next incarnation, which the log does not contain yet. */
+    /**
+     * Excludes a member from the view. Returns the member's next incarnation, which has not been admitted to the view
+     * yet.
+     */
     TestMember exclude(String name) {
         TestMember old = get(name);
         crash(name);
         return old.next(member(nextOrdinal++, name, old.member.properties()));
     }
 
-    /** Lets an incarnation adopt the state of a sponsor. The entry of its view comes last. */
+    /**
+     * Restores the sponsor's state into the incarnation, and appends the view that contains the incarnation to the log.
+     */
     void admit(TestMember incarnation, TestMember sponsor) {
         admit(incarnation, sponsor.save(), sponsor.position);
     }
 
-    /** The same with a snapshot of any age, after which the incarnation replays the log. */
+    /**
+     * Admits an incarnation that starts from a snapshot taken at {@code position}. The snapshot may be old; the
+     * incarnation replays the log from that position.
+     */
     void admit(TestMember incarnation, byte[] snapshot, int position) {
         incarnation.restore(snapshot, position);
         members.put(incarnation.member.name(), incarnation);
@@ -164,7 +175,7 @@ final class TestLog {
         });
     }
 
-    /** Continues on another timeline, as after a partition. */
+    /** Installs a view with a new timeline, as happens after a partition. */
     void changeTimeline() {
         install(view.timeline() + 1, view.members());
     }

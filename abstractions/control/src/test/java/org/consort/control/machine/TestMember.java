@@ -20,8 +20,8 @@ import org.consort.testkit.abstraction.ModelNode;
 import org.consort.testkit.abstraction.StubGroup;
 
 /**
- * One incarnation of a member on the {@link TestLog}. Every effect goes to a queue, which the test empties in any
- * order.
+ * One incarnation of a member that applies a {@link TestLog}. All its side effects are queued, so that the test can run
+ * them in any order.
  */
 final class TestMember extends ModelNode<ControlStateMachine> {
 
@@ -31,7 +31,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
     int position;
     int messageLimitBytes = Integer.MAX_VALUE;
 
-    /** Whether a view with this member in it was applied here. */
+    /** True once this member has applied a view that contains it. */
     boolean entered;
 
     private TestMember(TestLog log, Member member, Node node) {
@@ -42,7 +42,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         this.handlers = node.handlers;
     }
 
-    /** What a node keeps across its incarnations. */
+    /** The state that a node keeps across its incarnations. */
     private static final class Node {
         private final Map<String, Recorder> handlers = new TreeMap<>();
         private final Group group;
@@ -55,7 +55,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
             this.model = new ControlModel(group, 64, log.sizes);
         }
 
-        /** Makes this the node's member, and returns the group. */
+        /** Sets the node's current member and returns the node's group. */
         private Group becomes(Member next) {
             member = next;
             return group;
@@ -70,14 +70,14 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         }
     }
 
-    /** The first incarnation of a node. */
+    /** Creates the first incarnation of a new node. */
     static TestMember first(TestLog log, Member member) {
         return new TestMember(log, member, new Node(log, member));
     }
 
     /**
-     * Ends this incarnation, as the host does when a view was formed without it. The node continues as the given
-     * member.
+     * Stops this incarnation, as the host does when the member is excluded from the view. Returns the node's next
+     * incarnation, which is the given member.
      */
     TestMember next(Member as) {
         stop();
@@ -88,7 +88,10 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         return Objects.requireNonNull(handlers.get(type), type);
     }
 
-    /** Closing the result does not wait, because the test's thread is also the group's. */
+    /**
+     * Registers a handler. Closing the returned registration does not block, because the test's thread also acts as the
+     * group's thread.
+     */
     Registration register(String type, Handler handler) {
         Registration registration = control().register(type, handler);
         return () -> ThreadRole.EVENT_LOOP.run(registration::close);

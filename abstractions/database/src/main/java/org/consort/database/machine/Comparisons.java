@@ -9,7 +9,10 @@ import org.consort.models.Names;
 import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
-/** Evaluates the conditions of a branch against the stored rows, which are those before the transaction. */
+/**
+ * Evaluates the conditions of a transaction's branch against the stored rows, that is, against the state before the
+ * transaction.
+ */
 final class Comparisons {
 
     private static final Field[] FIELDS = Field.values();

@@ -112,7 +112,11 @@ final class DatabaseApi implements ExtendedDatabase {
         return ValueFuture.of(submit(RequestCodec.TRANSACTION, transaction));
     }
 
-    /** @param kind of the entry */
+    /**
+     * Submits a transaction.
+     *
+     * @param kind the kind of log entry, one of the constants in {@code RequestCodec}
+     */
     CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
         return writeRows(RequestCodec.transaction(kind, transaction, clockMillis()), ResponseCodec::committed);
     }
@@ -211,7 +215,7 @@ final class DatabaseApi implements ExtendedDatabase {
                 .context()
                 .submit(RequestCodec.lock(token, request, purpose, permits), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
-                    // If the request waits, the state machine has taken over the caller.
+                    // If the request has to wait for the lock, the state machine completes the caller's future later.
                     if (!Responses.isWaiting(outcome)) {
                         registry.callers()
                                 .take(token)
@@ -357,8 +361,8 @@ final class DatabaseApi implements ExtendedDatabase {
     }
 
     /**
-     * Reads the state on the group's thread, once it contains everything that was acknowledged anywhere before the
-     * call. Completes on the callback thread.
+     * Runs a query on the group's thread, once the local state contains everything that was acknowledged at any member
+     * before the call. The future completes on the callback thread.
      */
     <T> CompletableFuture<Outcome<T>> linearizable(Function<DatabaseStateMachine, T> query) {
         Optional<DatabaseStateMachine> at = registry.serving();
@@ -374,7 +378,7 @@ final class DatabaseApi implements ExtendedDatabase {
                     if (!reply.complete(seen)
                             && seen instanceof Outcome.Done<T> done
                             && done.orThrow() instanceof DatabaseSnapshot unwanted) {
-                        // The caller has given up, so nobody else can close it.
+                        // The caller has stopped waiting and will never receive the snapshot, so close it here.
                         unwanted.close();
                     }
                 });
@@ -413,14 +417,17 @@ final class DatabaseApi implements ExtendedDatabase {
     }
 
     /**
-     * Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls
-     * itself.
+     * Rejects a call that is made before the first incarnation serves requests. An incarnation that has ended rejects
+     * calls itself.
      */
     <T> CompletableFuture<Outcome<T>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));
     }
 
-    /** The rows that can be read at this member. */
+    /**
+     * Returns this member's rows for reading. Throws if the node has not joined yet, or has dropped its rows to make
+     * room for the group's state.
+     */
     private RowStore rows() {
         DatabaseState state = registry.serving()
                 .orElseThrow(() -> Model.notJoined(group).exception())

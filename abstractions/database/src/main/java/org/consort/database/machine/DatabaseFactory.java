@@ -8,7 +8,10 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
 
-/** Provides the locked state database to the host, as an OSGi service or from the class path. */
+/**
+ * Provides the database model, the <em>locked state database</em> of Engelmann et al., to the host, as an OSGi service
+ * or from the class path.
+ */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + DatabaseFactory.NAME)
 public final class DatabaseFactory implements ModelFactory {
 

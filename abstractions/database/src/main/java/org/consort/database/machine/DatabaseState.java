@@ -5,7 +5,8 @@ package org.consort.database.machine;
  *
  * @param store the rows
  * @param locks the locks
- * @param epoch of the last entry before this state was created; the state machine knows later ones
+ * @param epoch the epoch of the last entry that was applied before this object was created; the state machine tracks
+ *     later epochs
  * @param isEmptied whether its rows were released to make room for another state
  */
 record DatabaseState(RowStore store, LockTable locks, long epoch, boolean isEmptied) {
@@ -14,17 +15,17 @@ record DatabaseState(RowStore store, LockTable locks, long epoch, boolean isEmpt
         this(store, locks, epoch, false);
     }
 
-    /** The state before any entry. */
+    /** Returns the initial state, before any entry has been applied. */
     static DatabaseState empty() {
         return new DatabaseState(new RowStore(0, 0, 0), new LockTable(), 0);
     }
 
-    /** The revision of a position in the current timeline of the log. */
+    /** Converts an index in the current timeline of the log to a revision. */
     long revisionAt(long index) {
         return locks.tokenBase() + index;
     }
 
-    /** A copy without rows, which still has the tables and their sizes. */
+    /** Returns a copy without rows, which still has the tables and their sizes. */
     DatabaseState emptied() {
         return new DatabaseState(store.emptied(), new LockTable(locks.tokenBase(), locks.timeline()), epoch, true);
     }

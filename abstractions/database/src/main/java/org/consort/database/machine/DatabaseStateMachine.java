@@ -34,12 +34,14 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Applies the entries of the log, the same at every member. Each request is executed completely or not at all.
+ * Applies the entries of the log to the database, in the same way at every member. Each request is executed completely
+ * or not at all.
  *
  * <p>Time is counted in ticks, and each tick is a log entry. As long as anything has a deadline, the oldest member
- * submits a tick 100 ms after it has submitted the last one, but not before it has applied that one. So the log's time
- * is never faster than that member's clock, it stops while nobody can write, and ordering does not slow it down.
- * {@link ExpiringRows} makes up for such stops.
+ * submits a tick 100 ms after it submitted the previous tick, but not before it has applied the previous tick. As a
+ * result, the log's time never runs faster than that member's clock, it stops while the group cannot accept writes, and
+ * the latency of ordering does not slow it down. {@link ExpiringRows} compensates for the periods in which time has
+ * stopped.
  */
 final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
@@ -59,10 +61,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private boolean isOldest;
     private boolean isNearlyFull;
 
-    /** The token of the last alarm, which is the tick before the one that it submits. */
+    /** The token of the most recently scheduled alarm, or -1. An alarm with the token n submits tick n + 1. */
     private long armed = -1;
 
-    /** The token of an alarm that came before its tick was applied. */
+    /**
+     * The token of an alarm that fired before the tick with that number was applied, or -1. The alarm is repeated when
+     * that tick has been applied.
+     */
     private long overdue = -1;
 
     DatabaseStateMachine(StateMachineContext context, LocalRegistry registry) {
@@ -71,12 +76,15 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         this.outages = new OutageMeter(context, self());
     }
 
-    /** The current state. Any thread, but only the group's thread may use its locks. */
+    /**
+     * Returns the current state. May be called on any thread, but only the group's thread may access the state's lock
+     * table.
+     */
     DatabaseState state() {
         return state;
     }
 
-    /** Releases the rows after this state machine has stopped. Any thread. */
+    /** Frees the memory of the rows after this state machine has stopped. May be called on any thread. */
     void forget() {
         state = state.emptied();
     }
@@ -204,7 +212,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         TransactionExecutor.Results results = commit(entry, in, false, budget);
         if (entry.isLocal()) {
             if (budget.isCheapToCopy()) {
-                // Unlike a shared result, a response survives an update of this bundle.
+                // Copy the result into the response, because a response survives an update of this bundle and a
+                // directly passed result does not.
                 return ResponseCodec.results(
                         results, revision(entry), state.store().revision());
             }
@@ -393,8 +402,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     /**
-     * Removes a lock or request of the sender for which no caller waits any more. Only the sender knows whether one
-     * does.
+     * Removes one of the sender's locks or lock requests because its caller has stopped waiting for it. This needs a
+     * log entry, because only the sender can tell that the caller has stopped waiting.
      */
     private ByteBuffer abandon(Entry entry, ByteReader in) {
         long lock = in.getLong();
@@ -411,7 +420,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         long number = in.getLong();
         long clockMillis = in.getLong();
         in.atEnd();
-        // Two members may have submitted the same tick, each when it was the oldest.
+        // Ignore a duplicate tick. Two members may have submitted the same tick, each while it was the oldest member.
         if (number == state.store().ticks() + 1) {
             state.store().expiring().ticked();
             state.store().tick(revision(entry));
@@ -457,7 +466,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         LockTable.ReleaseResult passed =
                 state.locks().release(gone, at, state.store().ticks());
-        // Before the grants, so that a holder at this member learns of its loss first.
+        // Notify the release listeners before completing the new grants, so that a previous holder at this member
+        // learns of its loss first.
         gone.forEach(hold -> registry.releaseListeners().check(this, hold.lock()));
         for (LockHold hold : passed.granted()) {
             replyTo(
@@ -536,7 +546,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             armed = number;
             context().callAfter(TICK_NANOS, number);
         }
-        // The outcome doesn't matter: the timer submits the tick again until it is in the log.
+        // The outcome can be ignored, because the timer submits the tick again until it is in the log.
         context().submit(RequestCodec.tick(number, context().wallClockMillis()), Delivery.ATOMIC);
     }
 
@@ -567,7 +577,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return Optional.of(new StateSnapshot(state, epoch, parts, snapshotBudget()));
     }
 
-    /** If 'database.limit.bytes' allows more than the budget, the budget knows nothing about the room that is left. */
+    /**
+     * Returns the memory budget for writing a snapshot. If 'database.limit.bytes' allows more rows than the node's
+     * budget does, that budget no longer reflects the free memory, so the nominal budget is returned instead.
+     */
     private MemoryBudget snapshotBudget() {
         MemoryBudget budget = context().memory();
         return state.store().limitBytes() > MemoryShare.STATE.of(budget.heapBytes()) ? MemoryBudget.NOMINAL : budget;

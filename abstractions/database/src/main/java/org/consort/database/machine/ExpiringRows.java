@@ -17,16 +17,18 @@ import org.consort.spi.ByteWriter;
 /**
  * The rows that have a time to live, in the order in which they expire.
  *
- * <p>Ticks stop during an outage. Afterwards, the rows from before it age by its length. Versions are immutable, so
- * this class keeps that age. {@link OutageMeter} explains how outages are measured. Group's thread.
+ * <p>Ticks stop during an outage. Afterwards, the length of the outage is subtracted from the remaining lifetime of all
+ * rows that existed before it. Row versions are immutable, so this class stores that adjustment, the rows'
+ * <em>age</em>. {@link OutageMeter} explains how outages are measured. Runs on the group's thread.
  */
 final class ExpiringRows {
 
     private static final long NO_REPORT = Long.MAX_VALUE;
 
     /**
-     * The rows whose time to live was set before a revision, but not before the previous one, have aged by so many
-     * ticks.
+     * Maps the revision at which an outage ended to the number of ticks by which outages have aged the rows. An entry
+     * applies to the rows whose time to live was set before its revision, but not before the revision of the previous
+     * entry.
      */
     private final NavigableMap<Long, Long> ages = new TreeMap<>();
 
@@ -37,7 +39,7 @@ final class ExpiringRows {
 
     private long recoveryRevision;
     private long shortestMillis = NO_REPORT;
-    /** The clock that is furthest ahead among those reports. */
+    /** The latest wall-clock time in the members' reports of the outage that ended with the last recovery. */
     private long reportedClockMillis;
 
     private long clockMillis;
@@ -62,13 +64,18 @@ final class ExpiringRows {
         rows.removeIf(row -> row.versions.table == table);
     }
 
-    /** The tick at which a row with a time to live expires. It may be negative. */
+    /**
+     * Returns the tick at which a row with a time to live expires, adjusted for outages. The result may be negative.
+     */
     long deadline(RowVersion row) {
         Map.Entry<Long, Long> age = ages.higherEntry(row.lifeStart());
         return row.expires - (age == null ? 0 : age.getValue());
     }
 
-    /** The first rows that have expired. */
+    /**
+     * Returns the rows that have expired by the given tick, earliest deadline first, and at most {@code Limits.EXPIRED}
+     * of them.
+     */
     List<RowVersion> expired(long ticks) {
         return rows.stream()
                 .takeWhile(row -> deadline(row) <= ticks)
@@ -77,8 +84,8 @@ final class ExpiringRows {
     }
 
     /**
-     * When the group was last known to run, by the wall clock that is furthest ahead. Any other would make the next
-     * outage seem longer.
+     * Returns the last time at which the group is known to have been running, according to the members' wall clock that
+     * is furthest ahead. Using a slower clock would overestimate the next outage.
      */
     long clockMillis() {
         return clockMillis;
@@ -88,12 +95,18 @@ final class ExpiringRows {
         clockMillis += Limits.TICK_MILLIS;
     }
 
-    /** Called after an entry with this time. A wrong clock is forgotten when no row is left, and after a recovery. */
+    /**
+     * Advances the recorded wall-clock time to the timestamp of an entry that was just applied. The time is reset when
+     * no expiring row is left and after a recovery, so a wrong clock has no lasting effect.
+     */
     void advanceClock(long millis) {
         clockMillis = rows.isEmpty() ? 0 : Math.max(clockMillis, millis);
     }
 
-    /** The group has recovered with this view. Each of its members will report the outage. */
+    /**
+     * Records that the group has recovered with the given view, and starts waiting for each member of the view to
+     * report the length of the outage.
+     */
     void recovered(View view, long revision) {
         awaited.clear();
         view.members().forEach(member -> awaited.add(member.id()));
@@ -108,7 +121,7 @@ final class ExpiringRows {
         }
     }
 
-    /** A member reports an outage that ended at this revision. */
+    /** Applies a member's report of an outage that ended at the given revision. */
     void reported(MemberId member, long revision, long millis, long nowMillis) {
         advanceClock(nowMillis);
         if (revision != recoveryRevision) {
@@ -132,7 +145,8 @@ final class ExpiringRows {
         if (ticks <= 0) {
             return;
         }
-        // The older rows all age alike, and so keep their order.
+        // Only the newer rows need to be sorted in again. All older rows age by the same amount, so they keep their
+        // relative order.
         List<RowVersion> newer =
                 rows.stream().filter(row -> row.lifeStart() >= revision).toList();
         newer.forEach(rows::remove);
@@ -145,7 +159,7 @@ final class ExpiringRows {
         ages.keySet().retainAll(used);
     }
 
-    /** Writes everything but the rows. */
+    /** Writes the state of this object to a snapshot, except for the rows themselves. */
     void write(ByteWriter out) {
         out.putLong(clockMillis)
                 .putLong(recoveryRevision)
@@ -155,7 +169,7 @@ final class ExpiringRows {
         ages.forEach((revision, age) -> out.putLong(revision).putLong(age));
     }
 
-    /** Called before rows are added. */
+    /** Reads the state that {@code write} has written. Must be called before any rows are added. */
     void read(ByteReader in) {
         clockMillis = in.getLong();
         recoveryRevision = in.getLong();

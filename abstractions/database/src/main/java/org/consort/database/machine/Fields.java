@@ -43,13 +43,16 @@ final class Fields {
         return putKey(out, range.to().orElse(Key.FIRST));
     }
 
-    /** The end of a range; an empty key means that it has no end. */
+    /** Reads the end of a key range. Returns empty if the range is unbounded, which is encoded as an empty key. */
     static Optional<byte[]> rangeEnd(ByteReader in) {
         byte[] key = key(in, 0);
         return key.length == 0 ? Optional.empty() : Optional.of(key);
     }
 
-    /** The same, for a range that must not be empty. */
+    /**
+     * Reads the end of a key range, and checks that it is greater than {@code from}. Returns empty if the range is
+     * unbounded.
+     */
     static Optional<byte[]> rangeEnd(ByteReader in, byte[] from) {
         Optional<byte[]> to = rangeEnd(in);
         in.check(to.isEmpty() || Arrays.compareUnsigned(from, to.get()) < 0, "a range that ends before it begins");

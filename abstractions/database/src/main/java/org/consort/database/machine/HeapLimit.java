@@ -5,8 +5,9 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.model.MemoryBudget;
 
 /**
- * Brings the memory budget into the log. The limits for the rows and the history are replicated state, so that all
- * members refuse the same writes. If they are out of date, the next write carries the new ones.
+ * Replicates the node's memory limits through the log. The size limits for the rows and the history are replicated
+ * state, so that all members refuse the same writes. If the replicated limits differ from this node's, its next write
+ * carries the new limits.
  *
  * @param bytes the configured limit for the rows, or {@link #FROM_BUDGET}
  */
@@ -14,12 +15,18 @@ record HeapLimit(long bytes) {
 
     static final long FROM_BUDGET = -1;
 
-    /** Whether rows of this size take 90 % of a configured limit. The host watches a limit from the budget. */
+    /**
+     * Returns true if rows of this size take more than 90 % of an explicitly configured limit. Returns false if the
+     * limit is derived from the memory budget, because the host monitors that limit itself.
+     */
     boolean isNearlyReached(long rowBytes) {
         return bytes != FROM_BUDGET && rowBytes > bytes - bytes / 10;
     }
 
-    /** Returns the entry for a request that may write rows. */
+    /**
+     * Returns the log entry for a request that may write rows. The entry also carries this node's limits if they differ
+     * from the replicated limits.
+     */
     ByteBuffer entry(ByteBuffer request, DatabaseStateMachine machine) {
         MemoryBudget budget = machine.context().memory();
         RowStore store = machine.state().store();

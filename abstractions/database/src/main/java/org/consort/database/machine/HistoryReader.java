@@ -18,24 +18,28 @@ import org.consort.internal.IntervalTree;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the history for many watches, and passes each write on to those that it touches. The others cost nothing.
- * Writes that leave the history before they are read are reported as compacted. Callback thread.
+ * Reads the write history on behalf of many watches, and passes each write to the watches whose key range it touches. A
+ * write costs nothing for the other watches. Writes that are dropped from the history before they are read are reported
+ * as compacted. Runs on the callback thread.
  */
 final class HistoryReader {
 
     static final int BATCH_SIZE = 256;
     private static final RowEvent.Kind[] KINDS = {RowEvent.Kind.PUT, RowEvent.Kind.DELETED, RowEvent.Kind.EXPIRED};
 
-    /** A key of a table. */
+    /** A position in the key space of the database: a table name and a key. */
     record Place(String table, byte[] key) {
 
-        /** The first one after a table. */
+        /** Returns the first position that sorts after all keys of the table. */
         static Place after(String table) {
             return new Place(table + '\0', new byte[0]);
         }
     }
 
-    /** A version loses its link to the previous one when it leaves the history. */
+    /**
+     * A row version together with its predecessor. The predecessor is stored here because a version loses its link to
+     * it when the version is dropped from the history.
+     */
     private record Change(RowVersion version, @Nullable RowVersion previous) {
 
         Place place() {
@@ -43,7 +47,7 @@ final class HistoryReader {
         }
     }
 
-    /** The events of one write, sorted by their places. */
+    /** The events of one write, sorted by table and key. */
     record Events(List<Place> places, List<RowEvent> all) {
 
         List<RowEvent> between(Place from, Place to) {
@@ -65,15 +69,19 @@ final class HistoryReader {
     /** The revision up to which everything was read. */
     private AtomicLong position = new AtomicLong();
 
-    /** @param oldest the position before which it can't read */
+    /**
+     * Creates a reader without watches.
+     *
+     * @param oldest returns the oldest position in the history from which this reader can still read
+     */
     HistoryReader(ToLongFunction<WriteHistory> oldest) {
         this.oldest = oldest;
     }
 
     /**
-     * Adds a watch. Returns false if it begins before the position.
+     * Adds a watch. Returns false, without adding it, if the watch needs revisions that this reader has already passed.
      *
-     * @param start the position, if there is no other watch
+     * @param start the revision at which the reader is positioned if it has no other watch
      */
     boolean add(Watcher watcher, long start) {
         if (!watcher.isOpen()) {
@@ -89,7 +97,7 @@ final class HistoryReader {
         return true;
     }
 
-    /** Passes all watches on to another reader, if this one has caught up with it. */
+    /** Moves all watches to another reader, if this reader has caught up with the other reader's position. */
     void moveTo(HistoryReader other) {
         if (position.get() >= other.position.get()) {
             watchers.values().forEach(watcher -> other.add(watcher, position.get()));
@@ -97,8 +105,8 @@ final class HistoryReader {
     }
 
     /**
-     * Reads on, but reports a limited number of writes, so that other callbacks run in between. Returns false if there
-     * may be more.
+     * Continues to read the history, but reports at most one batch of writes, so that other callbacks can run in
+     * between. Returns false if there may be more writes to read.
      */
     boolean read(RowStore store) {
         int reported = 0;
@@ -119,7 +127,7 @@ final class HistoryReader {
         return watchers.isEmpty();
     }
 
-    /** Passes a write on. Returns false if it touches no watch. */
+    /** Passes a write to the watches that it touches. Returns false if it touches no watch. */
     private boolean report(RowVersion commit, WriteHistory history) {
         resetForeign(history, commit.revision);
         if (commit.kind == RowVersion.DROPPED_UNUSED) {
@@ -144,7 +152,8 @@ final class HistoryReader {
                 changes.add(change);
             }
         }
-        // If it was compacted in the meantime, events may be missing. The next step reports that.
+        // If the write was compacted while it was being read, events may be missing, so deliver none. The next
+        // iteration reports the compaction.
         if (history.lastDropped() < commit.revision) {
             changes.sort(Comparator.comparing(Change::place, ORDER));
             Events events = new Events(
@@ -155,7 +164,10 @@ final class HistoryReader {
         return !touched.isEmpty();
     }
 
-    /** Notifies the watches that wait for a revision which a new timeline has skipped on the way to this one. */
+    /**
+     * Resets the watches whose last revision belongs to an abandoned timeline, that is, lies in a range of revisions
+     * that the history skips before it reaches {@code revision}.
+     */
     private void resetForeign(WriteHistory history, long revision) {
         Long gap = history.skipped().ceilingKey(position.get());
         if (gap != null && gap < revision) {
@@ -176,14 +188,20 @@ final class HistoryReader {
         return version != null && version.isRow() ? Optional.of(SnapshotReads.row(version)) : Optional.empty();
     }
 
-    /** This member has adopted a state of this revision. */
+    /**
+     * Handles the adoption of another member's state with the given revision. If that revision is before the reader's
+     * position, the reader moves back to it.
+     */
     void adopt(long revision) {
         if (revision < position.get()) {
             skip(revision);
         }
     }
 
-    /** Continues at another revision, and reports that. Watches that begin later miss nothing. */
+    /**
+     * Moves the reader to another revision, and reports the jump to the watches. Watches that start at a later revision
+     * miss nothing.
+     */
     void skip(long to) {
         long begin = Math.max(position.get() + 1, to);
         position = new AtomicLong(to);

@@ -22,12 +22,15 @@ import org.consort.database.TransactionContext;
  */
 final class InteractiveTransactions {
 
-    /** How long a transaction may keep others waiting. If that was too short, its next turn is twice as long. */
+    /**
+     * The length of a transaction's first turn, during which it may keep other transactions waiting. If a turn expires
+     * too early, the next turn is twice as long.
+     */
     private static final Duration FIRST_TURN = Duration.ofSeconds(1);
 
     /**
-     * Limits both a turn and the wait for it. A long queue takes a while, and transactions that leave it conflict
-     * again.
+     * The maximum length of a turn, and also of the wait for a turn. It is generous because a long queue takes time,
+     * and a transaction that times out of the queue conflicts again.
      */
     private static final Duration MAX_TURN = Duration.ofSeconds(64);
 
@@ -41,16 +44,20 @@ final class InteractiveTransactions {
         this.attempts = attempts;
     }
 
-    /** Optimistic: checks at the commit that what was read has not changed, and starts again if it has. */
+    /**
+     * Runs an optimistic transaction. The commit checks that the rows that the body read have not changed, and the body
+     * runs again if they have.
+     */
     <T> CompletableFuture<Outcome<T>> transact(TransactionContext.Body<T> body) {
         return withCallerFuture(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
     }
 
     /**
-     * Bodies run on worker threads; the reply completes on the callback thread.
+     * Starts the work of a transaction and returns the caller's future. Bodies run on worker threads, but the returned
+     * future completes on the callback thread.
      *
-     * @param onAbandoned runs if the reply is completed from outside as unknown, as the host does when the caller's
-     *     bundle has ended
+     * @param onAbandoned runs if other code completes the returned future with an unknown outcome, as the host does
+     *     when the caller's bundle has stopped
      */
     private <T> CompletableFuture<Outcome<T>> withCallerFuture(
             Consumer<CompletableFuture<Outcome<T>>> work, Runnable onAbandoned) {
@@ -83,16 +90,16 @@ final class InteractiveTransactions {
     }
 
     /**
-     * The right of a transaction to be the next one of those that touch the same rows. Other optimistic transactions
-     * queue behind it; plain writes do not.
+     * A transaction's right to run next among the transactions that touch the same rows. Other optimistic transactions
+     * queue behind the turn, but plain writes do not.
      *
-     * @param isOver whether a commit has given it up, or bootstrap it expired
+     * @param isOver whether the turn has ended, because a commit released it or found that it had expired
      */
     private record Turn(LockHandle grant, Duration lease, AtomicBoolean isOver) {}
 
     /**
-     * Runs the body once, and again after a conflict. Before the second time, the transaction waits for its turn. So
-     * transactions do not disturb each other repeatedly.
+     * Runs the body once, and retries after a conflict. Before a retry, the transaction waits for its turn, so that
+     * transactions do not conflict with each other repeatedly.
      */
     private <T> void attempt(Optional<Turn> turn, int left, Attempt<T> of) {
         Transaction.Builder commit = Transaction.builder();
@@ -119,7 +126,8 @@ final class InteractiveTransactions {
                 if (turn.isPresent()) {
                     commit(commit, recorder, turn.get(), then);
                 } else {
-                    // Otherwise a fast transaction would never conflict, never queue, and starve the slow ones.
+                    // Yield to the transactions that hold or await a turn. Otherwise a fast transaction would never
+                    // conflict, never queue, and would starve slower transactions.
                     submit(left > 1 ? RequestCodec.YIELDING_TRANSACTION : RequestCodec.TRANSACTION, commit, then);
                 }
             });
@@ -127,8 +135,8 @@ final class InteractiveTransactions {
     }
 
     /**
-     * The conditions of a commit make it safe, not its turn. So if the turn has expired, the commit is submitted again
-     * without it.
+     * Commits a transaction that has a turn. If the turn has expired, the commit is submitted again without it, which
+     * is safe because correctness depends only on the commit's conditions.
      */
     private void commit(
             Transaction.Builder commit, TransactionRecorder recorder, Turn turn, Consumer<Outcome<CommitResult>> then) {
@@ -151,7 +159,8 @@ final class InteractiveTransactions {
         if (turn.isPresent() && turn.get().isOver().getAndSet(true)) {
             lease = lease.multipliedBy(2);
         } else {
-            // It may lose to plain writes repeatedly. Those that wait go first.
+            // Release the turn and queue again. This transaction may keep conflicting with plain writes, and must not
+            // hold up the waiting transactions.
             turn.ifPresent(own -> unlock(own.grant()));
         }
         awaitTurn(recorder.touched(), lease.compareTo(MAX_TURN) < 0 ? lease : MAX_TURN, left, of);
@@ -174,7 +183,10 @@ final class InteractiveTransactions {
         });
     }
 
-    /** Pessimistic: nobody else writes what it has locked, until its entry writes and unlocks. */
+    /**
+     * Runs a pessimistic transaction. No other caller can write the locked rows until the transaction's log entry has
+     * applied its writes and released the locks.
+     */
     <T> CompletableFuture<Outcome<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         CompletableFuture<Void> abandoned = new CompletableFuture<>();
         return withCallerFuture(end -> lock(locks, body, end, abandoned), () -> abandoned.complete(null));
@@ -191,7 +203,8 @@ final class InteractiveTransactions {
                 return;
             }
             LockHandle grant = done.value();
-            // The body may never return. If it does, it can't commit without the lock.
+            // Release the lock if the caller is gone, because the body may never return. This is safe: if the body does
+            // return, it cannot commit without the lock.
             abandoned.thenRun(() -> unlock(grant));
             begin().thenAccept(begun -> {
                 if (begun instanceof Outcome.Done<Begun> at) {
@@ -205,14 +218,14 @@ final class InteractiveTransactions {
     }
 
     /**
-     * A body, and the future that completes with its reply.
+     * A transaction's body, and the future that completes with the transaction's outcome.
      *
-     * @param caller is done early if the caller has given up
+     * @param caller a future that completes early if the caller has stopped waiting
      */
     private record Attempt<T>(
             TransactionContext.Body<T> body, CompletableFuture<Outcome<T>> end, CompletableFuture<?> caller) {
 
-        /** Ends the attempt if the caller has given up, and returns true then. */
+        /** Ends the attempt and returns true if the caller has stopped waiting. */
         boolean endIfCancelled() {
             boolean gaveUp = caller.isDone();
             if (gaveUp) {
@@ -241,7 +254,10 @@ final class InteractiveTransactions {
         });
     }
 
-    /** Releases the lock. The caller never got the grant, so nobody else can release it. */
+    /**
+     * Releases a lock that was acquired for a transaction. The caller never receives the lock handle, so no other code
+     * can release the lock.
+     */
     private void unlock(LockHandle grant) {
         registry.orphans().release(RequestCodec.unlock(grant));
     }
@@ -249,7 +265,7 @@ final class InteractiveTransactions {
     /**
      * The context in which a body runs.
      *
-     * @param machine whose worker threads run it
+     * @param machine the state machine whose worker threads run the body
      */
     private record Begun(DatabaseStateMachine machine, SnapshotReads.Pinned reading) {}
 
@@ -278,8 +294,8 @@ final class InteractiveTransactions {
     }
 
     /**
-     * A read from a missing table throws in the body. It gets the same error code as a write, which fails at the
-     * commit.
+     * Converts an exception from the body into an outcome. A read from a missing table throws in the body, and keeps
+     * the error code {@code NO_SUCH_TABLE} so that it matches a write to a missing table, which fails at the commit.
      */
     private static <T> Outcome<T> failure(Throwable thrown) {
         return thrown instanceof RejectedException rejected && rejected.errorCode() == DatabaseError.NO_SUCH_TABLE

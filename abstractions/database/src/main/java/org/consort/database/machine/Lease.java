@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import org.consort.database.Key;
 import org.consort.database.LeaseInfo;
 
-/** A time to live that several rows of a table share. Group's thread. */
+/** A time to live that several rows of a table share. Accessed only on the group's thread. */
 final class Lease {
 
     /** The ID that stands for no lease. */
@@ -23,7 +23,7 @@ final class Lease {
     /** The rows whose current version has this lease. */
     final TreeSet<RowVersions> rows = new TreeSet<>(Comparator.comparing(row -> row.key, SortedRows.KEY_ORDER));
 
-    /** The tick at which it expires. */
+    /** The tick at which the lease expires. */
     long deadline;
 
     Lease(Table table, long id, long millis) {

@@ -5,7 +5,10 @@ import java.util.TreeSet;
 import org.consort.database.DatabaseError;
 import org.consort.models.DeclinedException;
 
-/** The leases of all tables, in the order in which they expire. Each table also has its own by ID. Group's thread. */
+/**
+ * The leases of all tables, in the order in which they expire. Each table also indexes its own leases by ID. Accessed
+ * only on the group's thread.
+ */
 final class Leases {
 
     private final TreeSet<Lease> byDeadline = new TreeSet<>(Lease.BY_DEADLINE);

@@ -12,10 +12,13 @@ final class Limits {
     /** Maximum number of locks that are held or waited for. */
     static final int LOCKS = 1 << 14;
 
-    /** Maximum number of scopes of all these locks together. */
+    /** Maximum total number of scopes of all locks that are held or waited for. */
     static final int SCOPES = 1 << 17;
 
-    /** A scope counts once more for this many bytes of its bounds. */
+    /**
+     * For each multiple of this many bytes in the keys that bound a lock scope, the scope counts one more time against
+     * {@code SCOPES}.
+     */
     static final int SCOPE_BYTES = 128;
 
     /** Maximum number of leases. */
@@ -51,34 +54,34 @@ final class Limits {
     /** Maximum number of reserved tables, in addition to {@link #TABLES}. */
     static final int RESERVED_TABLES = 16;
 
-    /** Memory that each reserved table may take even if the database is full. */
+    /** The memory that each reserved table may use even if the database is full. */
     static final long RESERVED_BYTES = 1 << 20;
 
     private Limits() {}
 
     /**
-     * The next tick may have been submitted long ago, and the one after it as soon as that is applied. So these two may
-     * take no time.
+     * The number of ticks that can pass in no time. The next tick may have been submitted long ago, and the tick after
+     * it is submitted as soon as the next tick is applied.
      */
     static final int INSTANT_TICKS = 2;
 
-    /** The number of ticks that take at least this long. */
+    /** Returns a number of ticks that is guaranteed to take at least the given time. */
     static long ticks(long millis) {
         return (millis + TICK_MILLIS - 1) / TICK_MILLIS + INSTANT_TICKS;
     }
 
     /**
-     * Whether a table belongs to the distributed objects. An application that has filled the database may need a leader
-     * or a lock to clean up. So each such table has its own place, {@link #RESERVED_BYTES} and {@link #LOCKS}, which
-     * other tables can't use up.
+     * Returns true if the table belongs to the distributed objects. An application that has filled the database may
+     * need a leader or a lock in order to clean up. Each such table therefore has a reserved table slot, and its own
+     * allowance of {@link #RESERVED_BYTES} and {@link #LOCKS}, which other tables cannot use up.
      */
     static boolean isReserved(String table) {
         return table.startsWith("objects.");
     }
 
     /**
-     * Whether a table belongs to a distributed map. A map creates its table when it writes, so an unused table may give
-     * up its place to another table.
+     * Returns true if the table belongs to a distributed map. A map creates its table whenever it writes, so an unused
+     * map table may be dropped to make room for another table.
      */
     static boolean isMap(String table) {
         return table.startsWith("map.");

@@ -9,8 +9,8 @@ import org.consort.models.ModelRegistry;
 import org.consort.models.PendingCallers;
 
 /**
- * What this node keeps across the incarnations of its member: the serving state machine, callers that wait for locks,
- * and watches. Thread-safe.
+ * Holds the local state that this node keeps across its incarnations: the serving state machine, the callers that wait
+ * for locks, and the watches. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCounters> {
 
@@ -32,8 +32,9 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     }
 
     /**
-     * Called while this node reads another state. The last state stays readable until the new one is complete, unless
-     * both would take more than a quarter of the heap.
+     * Frees the rows of the previous state if memory is short while this node reads a new state from a snapshot. The
+     * previous state stays readable until the new state is complete, unless the two together would take more than a
+     * quarter of the heap.
      *
      * @param comingBytes memory that the new state takes so far
      * @param heapBytes maximum heap size of this JVM
@@ -60,8 +61,8 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     }
 
     /**
-     * The callers of large transactions. They get their results directly, because a response would be a copy of the
-     * rows.
+     * Returns the callers of large transactions. They receive their results directly, because encoding a response would
+     * copy the rows.
      */
     PendingCallers<Consumer<CommitResult>> largeCallers() {
         return largeCallers;

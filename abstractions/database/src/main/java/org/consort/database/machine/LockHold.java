@@ -10,18 +10,21 @@ import org.consort.Receipt;
 import org.consort.database.LockHandle;
 import org.consort.spi.MalformedException;
 
-/** A request for locks, which is granted or waits. Group's thread. */
+/** A lock request, which is either granted or waiting. Accessed only on the group's thread. */
 final class LockHold implements Comparable<LockHold> {
 
-    /** The kind of holder. The order is that of the numbers in entries and snapshots. */
+    /** The kind of lock holder. The ordinals are stored in log entries and snapshots, so the order must not change. */
     enum Purpose {
-        /** A user, who has the grant. */
+        /** A lock that an application requested and whose handle it holds. */
         USER,
-        /** The body of a transaction. It is released when the body has run. */
+        /** A lock for the body of a pessimistic transaction. It is released when the body has run. */
         BODY,
-        /** The same, but plain writes continue: transactions that have disturbed each other wait for their turn. */
+        /**
+         * A turn of an optimistic transaction. Transactions that have conflicted queue for a turn, but a turn does not
+         * block plain writes.
+         */
         TURN,
-        /** A user, who has a permit of a semaphore. See {@link Semaphores}. */
+        /** A permit of a semaphore that an application holds. See {@link Semaphores}. */
         PERMIT;
 
         boolean blocksWrites() {
@@ -42,17 +45,22 @@ final class LockHold implements Comparable<LockHold> {
     private final List<LockScope> scopes = new ArrayList<>();
     private Optional<Receipt> token = Optional.empty();
 
-    /** The lease in ticks; 0: until the member leaves. */
+    /** The length of the lease in ticks, or 0 if the lock has no lease and may be held until the member leaves. */
     long lease;
 
-    /** The tick at which it ends: by its timeout while it waits, by its lease while it is held. 0: never. */
+    /**
+     * The tick at which the request times out (while it waits) or its lease expires (while it is held), or 0 if there
+     * is no deadline.
+     */
     long deadline;
 
     Purpose purpose = Purpose.USER;
-    /** For a permit: it is granted when fewer than this many are held. */
+    /**
+     * For a permit, the semaphore's number of permits. The request is granted when fewer permits than this are held.
+     */
     int permits;
 
-    /** The caller that waits for it at this member. */
+    /** The future of the caller at this member that is waiting for the lock, if any. */
     Optional<CompletableFuture<Outcome<LockHandle>>> caller = Optional.empty();
 
     LockHold(long lock, long owner, MemberId member) {
@@ -69,7 +77,7 @@ final class LockHold implements Comparable<LockHold> {
         return owner;
     }
 
-    /** True if its owner held nothing when it was requested. */
+    /** Returns true if the owner held no other lock when it requested this lock. */
     boolean isFirstOfOwner() {
         return owner == lock;
     }
@@ -82,12 +90,18 @@ final class LockHold implements Comparable<LockHold> {
         return scopes;
     }
 
-    /** The scopes that conflict by their mode. That of a permit only names its semaphore. */
+    /**
+     * Returns the scopes that can conflict with other locks as shared or exclusive. A permit has none, because its
+     * scope only identifies its semaphore.
+     */
     List<LockScope> lockedScopes() {
         return purpose == Purpose.PERMIT ? List.of() : scopes;
     }
 
-    /** Its weight against {@link Limits#SCOPES}. Long keys count more, so that locks can't fill the heap. */
+    /**
+     * Returns how much this lock counts against {@link Limits#SCOPES}. Long keys count more, so that locks cannot fill
+     * the heap.
+     */
     int weight() {
         return scopes.stream()
                 .mapToInt(scope -> 1
@@ -95,7 +109,7 @@ final class LockHold implements Comparable<LockHold> {
                 .sum();
     }
 
-    /** Whether it counts against the reserve of its table, and not against the common limit. */
+    /** Returns true if this lock counts against the allowance of its reserved table instead of the common limit. */
     boolean isReserved() {
         return scopes.size() == 1 && scopes.get(0).table().isReserved;
     }

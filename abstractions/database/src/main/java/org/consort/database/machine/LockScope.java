@@ -9,17 +9,20 @@ import org.consort.database.LockRequest;
 /**
  * One scope of a lock: a range of a table's keys.
  *
- * @param hold the lock that it belongs to
- * @param to the first key after it; empty if it has no end
+ * @param hold the lock that the scope belongs to
+ * @param to the first key after the range; empty if the range is unbounded
  */
 record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, boolean exclusive) {
 
-    /** The scopes that it may exclude, or wait for. */
+    /**
+     * Returns the table's index of the scopes that can conflict with this scope. Turns have a separate index from other
+     * locks.
+     */
     LockScopes others() {
         return hold.purpose == LockHold.Purpose.TURN ? table.turns : table.scopes;
     }
 
-    /** True if it covers one key only. */
+    /** Returns true if this scope covers exactly one key. */
     boolean isPoint() {
         return to.isPresent()
                 && to.get().length == from.length + 1
@@ -27,7 +30,7 @@ record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, b
                 && Arrays.equals(from, 0, from.length, to.get(), 0, from.length);
     }
 
-    /** True if it has all keys of another scope. */
+    /** Returns true if this scope includes all keys of the other scope. */
     boolean covers(LockScope other) {
         return Arrays.compareUnsigned(from, other.from) <= 0
                 && (to.isEmpty() || other.to.isPresent() && Arrays.compareUnsigned(other.to.get(), to.get()) <= 0);
@@ -39,8 +42,8 @@ record LockScope(LockHold hold, Table table, byte[] from, Optional<byte[]> to, b
     }
 
     /**
-     * True if they can't be held together: they overlap, and one of them is exclusive; scopes of one owner don't
-     * exclude each other.
+     * Returns true if the two scopes cannot be held at the same time: they overlap, at least one is exclusive, and they
+     * have different owners.
      */
     boolean excludes(LockScope other) {
         return hold.owner() != other.hold.owner() && (exclusive || other.exclusive) && overlaps(other);

@@ -4,8 +4,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The scopes of a table that are locked or waited for. They are indexed by state and mode, so a search for a holder
- * never visits those that wait, and a search for a shared scope never visits other shared scopes. Group's thread.
+ * The scopes of a table that are locked or waited for. They are indexed by state and mode, so a search for holders
+ * never visits waiting requests, and a search for conflicts with a shared scope never visits other shared scopes.
+ * Accessed only on the group's thread.
  */
 final class LockScopes {
 
@@ -18,7 +19,10 @@ final class LockScopes {
         return heldExclusive.isEmpty() && heldShared.isEmpty() && waitingExclusive.isEmpty() && waitingShared.isEmpty();
     }
 
-    /** Adds a scope. It must be removed before its lock is granted, and then added again. */
+    /**
+     * Adds a scope. When its lock is granted, the caller must remove the scope before the grant and add it again
+     * afterwards, because it moves to another index.
+     */
     void add(LockScope scope) {
         indexOf(scope).add(scope);
     }
@@ -34,7 +38,7 @@ final class LockScopes {
         return scope.exclusive() ? waitingExclusive : waitingShared;
     }
 
-    /** Whether any held scope matches that overlaps this one in a conflicting mode. */
+    /** Returns true if a held scope overlaps the given scope in a conflicting mode and satisfies the predicate. */
     boolean anyHeld(LockScope with, Predicate<LockScope> such) {
         return heldExclusive.any(with, Long.MAX_VALUE, such)
                 || with.exclusive() && heldShared.any(with, Long.MAX_VALUE, such);
@@ -45,17 +49,17 @@ final class LockScopes {
         return waitingExclusive.any(with, before, such) || with.exclusive() && waitingShared.any(with, before, such);
     }
 
-    /** Whether any held scope that covers a key matches. */
+    /** Returns true if a held scope covers the key and satisfies the predicate. */
     boolean anyHeldOver(byte[] key, Predicate<LockScope> such) {
         return heldExclusive.anyOver(key, such) || heldShared.anyOver(key, such);
     }
 
-    /** The lock that keeps all other owners from a scope. */
+    /** Returns the held exclusive lock that covers the whole scope, if any. */
     Optional<LockHold> exclusiveHolder(LockScope scope) {
         return heldExclusive.oldestCovering(scope);
     }
 
-    /** The oldest waiting request that wants all of a scope for itself. */
+    /** Returns the oldest waiting request for an exclusive lock that covers the whole scope, if any. */
     Optional<LockHold> firstExclusiveWaiter(LockScope scope) {
         return waitingExclusive.oldestCovering(scope);
     }

@@ -26,41 +26,50 @@ import org.consort.spi.Timelines;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks that are held or waited for, the same at every member. Requests that exclude each other are granted in the
- * order of the log. A request that would close a cycle of owners that wait for each other is refused. Only an entry can
- * close a cycle, so there is never a deadlock. Group's thread.
+ * The locks that are held or waited for. The table is the same at every member. Conflicting requests are granted in log
+ * order. A request that would close a cycle of owners waiting for each other is refused. Because only a log entry can
+ * close a cycle, a deadlock never persists. Accessed only on the group's thread.
  *
- * <p>One exception to the order: a request is granted before an earlier one that waits for the request's own owner.
- * Waiting for that one would never end.
+ * <p>There is one exception to the order: a request overtakes an earlier request that is itself waiting for a lock of
+ * the later request's owner. Queuing behind that earlier request would deadlock.
  */
 final class LockTable {
 
-    /** How many of those that block a request are named. */
+    /** The maximum number of blocking locks that are reported for one request. */
     static final int MAX_REPORTED_BLOCKERS = 16;
 
-    /** Leaves room for 4 million entries a second. Tokens fit into the 53 bits of a JSON number until 2039. */
+    /**
+     * The number of fencing tokens per millisecond of wall-clock time. It allows for 4 million entries a second, and
+     * tokens fit into the 53 bits of a JSON number until 2039.
+     */
     private static final int TOKENS_PER_MILLI = 1 << 12;
-    /** How far the base jumps if a new timeline's clock is behind it. */
+    /** The amount that is added to the token base if a new timeline's start time would not yield a higher base. */
     private static final long BASE_MARGIN = 3_600_000L * TOKENS_PER_MILLI;
 
     private final NavigableMap<Long, LockHold> holds = new ConcurrentSkipListMap<>();
     private final Semaphores semaphores = new Semaphores();
     private final TreeSet<LockHold> deadlines = new TreeSet<>(
             Comparator.<LockHold>comparingLong(hold -> hold.deadline).thenComparing(hold -> hold));
-    /** Looked up by owner, never iterated: its order is arbitrary. */
+    /** The waiting requests, by owner. Must never be iterated, because the iteration order is not deterministic. */
     private final Map<Long, Set<LockHold>> waiting = new HashMap<>();
 
-    /** The number of waiting requests that are not the first of their owner. Only these can be granted out of order. */
+    /**
+     * The number of waiting requests whose owner already held a lock when it made the request. Only such requests can
+     * be granted out of order.
+     */
     private int furtherWaiting;
 
-    /** These two do not count what is reserved. */
+    /**
+     * The number of locks and, below, the total weight of their scopes. Neither count includes the locks in reserved
+     * tables.
+     */
     private int locks;
 
     private int scopes;
     private volatile long tokenBase;
-    /** The timeline of the last view; 0 before the first. */
+    /** The timeline of the last view, or 0 before the first view. */
     private long timeline;
-    /** For users; null if it has changed since it was asked for. */
+    /** The cached result of {@code info()}, or null if the locks have changed since it was computed. */
     private @Nullable List<LockInfo> info;
 
     LockTable() {
@@ -72,7 +81,7 @@ final class LockTable {
         this.timeline = timeline;
     }
 
-    /** See {@link org.consort.database.ExtendedDatabase#tokenBase}. Any thread. */
+    /** See {@link org.consort.database.ExtendedDatabase#tokenBase}. May be called on any thread. */
     long tokenBase() {
         return tokenBase;
     }
@@ -82,8 +91,9 @@ final class LockTable {
     }
 
     /**
-     * A new timeline may use log indexes that an earlier one has used. The two sides of a partition have no order, and
-     * their timelines have no time.
+     * Raises the token base if the view starts a new timeline, because a new timeline may reuse log indexes of an
+     * earlier one. The base stays the same for the two sides of a partition, which are not ordered and whose timelines
+     * have no start time.
      */
     void followTimeline(View view) {
         long base = Timelines.startMillis(view.timeline()) * TOKENS_PER_MILLI;
@@ -99,12 +109,12 @@ final class LockTable {
         return new Receipt(base + grantedAt.epoch(), base + grantedAt.index());
     }
 
-    /** Whether a lock that was granted is still held. Any thread. */
+    /** Returns true if the granted lock is still held. May be called on any thread. */
     boolean isHeld(LockHandle grant) {
         return find(grant.lock()).flatMap(LockHold::token).equals(Optional.of(grant.token()));
     }
 
-    /** All of them, the oldest request first. */
+    /** Returns all held and waiting locks, oldest request first. */
     Collection<LockHold> all() {
         return holds.values();
     }
@@ -118,9 +128,9 @@ final class LockTable {
     }
 
     /**
-     * The lock that a grant stands for.
+     * Returns the held lock that a handle refers to.
      *
-     * @throws DeclinedException if it is not held any more, or not by this member
+     * @throws DeclinedException if the lock is no longer held, or is held by a member other than {@code by}
      */
     LockHold held(LockHandle grant, MemberId by) {
         LockHold hold = held(grant);
@@ -131,7 +141,10 @@ final class LockTable {
         return hold;
     }
 
-    /** The same, whichever member holds it. */
+    /**
+     * Returns the held lock that a handle refers to, whichever member holds it. Throws a {@code DeclinedException} if
+     * the lock is no longer held.
+     */
     LockHold held(LockHandle grant) {
         LockHold hold = holds.get(grant.lock());
         if (hold == null || !hold.token().equals(Optional.of(grant.token()))) {
@@ -144,10 +157,10 @@ final class LockTable {
     }
 
     /**
-     * Handles a request: grants it, or lets it wait.
+     * Grants a lock request, or queues it if it is blocked.
      *
-     * @param waits false if the request is refused when it can't be granted at once
-     * @throws DeclinedException if it is refused; then nothing has changed
+     * @param waits false to refuse the request if it cannot be granted immediately
+     * @throws DeclinedException if the request is refused; the table is then unchanged
      */
     void request(LockHold hold, Receipt at, boolean waits, long ticks) {
         int count = hold.isReserved() ? hold.scopes().get(0).table().reservedLocks : locks;
@@ -173,7 +186,7 @@ final class LockTable {
         admit(hold);
     }
 
-    /** The locks as users see them. Many calls at one position of the log get the same list. */
+    /** Returns the locks as the public API presents them. The list is cached until the locks change. */
     List<LockInfo> info() {
         List<LockInfo> known = info;
         if (known == null) {
@@ -255,11 +268,11 @@ final class LockTable {
      * The effect of a release on other requests.
      *
      * @param granted requests that are granted now
-     * @param victims requests that were removed, because they would have waited for each other
+     * @param victims requests that were removed, because they would have deadlocked
      */
     record ReleaseResult(List<LockHold> granted, List<LockHold> victims) {}
 
-    /** Removes these locks, and grants requests that waited for them. */
+    /** Removes the given locks, and grants the requests that were waiting for them. */
     ReleaseResult release(Collection<LockHold> gone, Receipt at, long ticks) {
         ReleaseResult passed = new ReleaseResult(new ArrayList<>(), new ArrayList<>());
         release(gone, at, ticks, passed);
@@ -283,7 +296,8 @@ final class LockTable {
                 grantPermits(hold, at, ticks, passed.granted());
             }
         }
-        // The owner may have to wait now for requests that it was granted before.
+        // A release can cause a deadlock, because an owner's waiting requests may now have to queue behind requests
+        // that they previously overtook.
         TreeSet<LockHold> left = waitingOf(owners);
         for (LockHold hold : left) {
             if (!hold.isHeld() && holds.containsKey(hold.lock()) && closesCycle(hold)) {
@@ -311,7 +325,8 @@ final class LockTable {
                     owners.add(hold.owner());
                 }
             }
-            // Their other requests now go before those that wait for the new locks.
+            // The owners that just got a lock may have other waiting requests, which can now overtake the requests that
+            // wait for the new locks.
             round = waitingOf(owners);
         }
     }
@@ -322,18 +337,21 @@ final class LockTable {
         return requests;
     }
 
-    /** Scopes of the same kind conflict with the same other scopes. A turn and a lock on the same keys do not. */
+    /**
+     * A key for scopes that conflict with exactly the same other scopes. It includes the index, because a turn and a
+     * lock on the same keys have different conflicts.
+     */
     private record ScopeKind(LockScopes others, KeyRange range, boolean exclusive) {
         ScopeKind(LockScope scope) {
             this(scope.others(), scope.range(), scope.exclusive());
         }
     }
 
-    /** The requests that may have waited for these locks alone. */
+    /** Returns the waiting requests that may have been blocked only by the given released locks. */
     private TreeSet<LockHold> waitingFor(Collection<LockHold> gone) {
         TreeSet<LockHold> candidates = new TreeSet<>();
         Set<Long> owners = new HashSet<>();
-        // Thousands may have waited for the same row.
+        // Search only once for each kind of scope, because thousands of the removed requests may be for the same row.
         Set<ScopeKind> seen = new HashSet<>();
         for (LockHold hold : gone) {
             for (LockScope scope : hold.lockedScopes()) {
@@ -346,7 +364,10 @@ final class LockTable {
         return candidates;
     }
 
-    /** Adds the requests that may be granted now that a scope is gone, and the owners whose requests may be. */
+    /**
+     * Collects the requests that may be grantable now that the scope is released, and the owners whose other waiting
+     * requests may be grantable.
+     */
     private void addCandidates(LockScope scope, Set<LockHold> candidates, Set<Long> owners) {
         Optional<LockHold> holder = scope.others().exclusiveHolder(scope);
         if (holder.isPresent()) {
@@ -359,7 +380,8 @@ final class LockTable {
             return false;
         });
         if (first.isPresent() && furtherWaiting > 0) {
-            // Later requests wait for the first one, unless they are its owner's or it waits for their owner.
+            // Later requests stay blocked by the first exclusive request, unless they have the same owner or it is
+            // waiting for a lock of their owner.
             owners.add(first.get().owner());
             for (LockScope wanted : first.get().scopes()) {
                 wanted.others().anyHeld(wanted, other -> {
@@ -370,7 +392,7 @@ final class LockTable {
         }
     }
 
-    /** The locks and requests whose deadline has passed. */
+    /** Returns the locks and requests whose deadline has passed. */
     List<LockHold> over(long ticks) {
         List<LockHold> over = new ArrayList<>();
         for (LockHold hold : deadlines) {
@@ -382,7 +404,7 @@ final class LockTable {
         return over;
     }
 
-    /** The locks and requests with a scope in this table. */
+    /** Returns the locks and requests that have a scope in the given table. */
     List<LockHold> in(Table table) {
         return table.scopeCount == 0
                 ? List.of()
@@ -391,7 +413,7 @@ final class LockTable {
                         .toList();
     }
 
-    /** The locks and requests of these members. */
+    /** Returns the locks and requests of the members that match the predicate. */
     List<LockHold> of(Predicate<MemberId> members) {
         return holds.values().stream()
                 .filter(hold -> members.test(hold.member()))
@@ -422,7 +444,7 @@ final class LockTable {
         }
     }
 
-    /** The locks that block a request, oldest first, up to the given number. */
+    /** Returns the locks that block a request, oldest first, and at most {@code most} of them. */
     List<LockHold> blockers(LockHold hold, int most) {
         if (hold.purpose == LockHold.Purpose.PERMIT) {
             return semaphores.blockers(hold).stream().limit(most).toList();
@@ -446,7 +468,10 @@ final class LockTable {
         return hold.scopes().stream().anyMatch(scope -> anyAhead(scope, other -> blocks(other, scope)));
     }
 
-    /** Whether any scope matches that may block this one: it conflicts, and it is held or was requested earlier. */
+    /**
+     * Returns true if the predicate accepts any scope that may block the given scope, that is, a conflicting scope that
+     * is held or was requested earlier.
+     */
     private static boolean anyAhead(LockScope scope, Predicate<LockScope> such) {
         return scope.others().anyHeld(scope, such)
                 || scope.others().anyWaiting(scope, scope.hold().lock(), such);
@@ -456,7 +481,10 @@ final class LockTable {
         return other.excludes(scope) && (other.hold().isHeld() || !waitsFor(other.hold(), scope.hold()));
     }
 
-    /** Whether locks that the owner of another request holds block a request. */
+    /**
+     * Returns true if the request {@code waiting} is blocked by a lock that the owner of the request {@code next}
+     * holds.
+     */
     private static boolean waitsFor(LockHold waiting, LockHold next) {
         long owner = next.owner();
         return !next.isFirstOfOwner()
@@ -467,11 +495,12 @@ final class LockTable {
 
     private boolean closesCycle(LockHold hold) {
         if (hold.isFirstOfOwner()) {
-            // This owner holds nothing yet, so nobody waits for it.
+            // This owner holds no lock yet, so no request waits for it and it cannot be part of a cycle.
             return false;
         }
         Set<Long> seen = new HashSet<>();
-        // The newest request goes first, because it usually waits for everything that the older ones wait for.
+        // Search from the newest request first, because it usually waits for all locks that the older requests wait
+        // for.
         TreeSet<LockHold> open = new TreeSet<>();
         Consumer<LockHold> reached = blocker -> {
             if (seen.add(blocker.owner())) {
@@ -494,8 +523,8 @@ final class LockTable {
     }
 
     /**
-     * Visits the locks that block a scope. Returns false if the scope goes before an earlier request, which is then not
-     * visited.
+     * Visits the locks that block a scope. Returns false if the scope overtakes an earlier conflicting request, which
+     * is then not visited.
      */
     private static boolean visitBlockers(LockScope scope, Consumer<LockHold> visitor) {
         boolean[] isInOrder = {true};

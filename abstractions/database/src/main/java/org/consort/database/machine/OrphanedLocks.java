@@ -10,16 +10,16 @@ import org.consort.Outcome;
 import org.consort.database.LockHandle;
 
 /**
- * Releases locks that this member holds or waits for, but that no caller needs any more. Nobody else would ever release
- * them. Thread-safe.
+ * Releases the locks that this member holds or waits for, but that no caller needs any more. Such locks would otherwise
+ * never be released. Thread-safe.
  */
 final class OrphanedLocks {
 
     private final LocalRegistry registry;
 
     /**
-     * The futures of waiting requests. If one completes while it is here, its caller has given up, even if it has a
-     * value.
+     * The futures of the lock requests that are still waiting. If a future completes while it is in this set, even with
+     * a value, its caller has stopped waiting.
      */
     private final Set<CompletableFuture<?>> unanswered = ConcurrentHashMap.newKeySet();
 
@@ -31,7 +31,10 @@ final class OrphanedLocks {
         registry.serving().ifPresent(machine -> machine.context().submitUntilOrdered(entry));
     }
 
-    /** Withdraws a request as soon as its caller cancels the future, or no longer waits for another reason. */
+    /**
+     * Arranges for a lock request to be withdrawn as soon as its caller cancels the future or stops waiting for another
+     * reason.
+     */
     void releaseIfGivenUp(long lock, CompletableFuture<Outcome<LockHandle>> caller) {
         unanswered.add(caller);
         caller.whenComplete((reply, failure) -> {
@@ -41,7 +44,10 @@ final class OrphanedLocks {
         });
     }
 
-    /** Completes a caller's future. If that no longer waits, nobody would release the lock, so this does. */
+    /**
+     * Completes a caller's future. If the lock was granted but the caller is no longer waiting, releases the lock,
+     * because no other code would.
+     */
     void answer(CompletableFuture<Outcome<LockHandle>> caller, Outcome<LockHandle> reply) {
         unanswered.remove(caller);
         if (!caller.complete(reply) && reply instanceof Outcome.Done<LockHandle> granted) {
@@ -50,9 +56,9 @@ final class OrphanedLocks {
     }
 
     /**
-     * A state machine starts to serve. If its state has waiting requests of this same member, they are from before the
-     * bundle was updated, and their callers already got the reply {@code Unknown}. Bodies of transactions that held
-     * locks are gone too.
+     * Releases the orphaned locks of this member when a state machine starts to serve. Any waiting request of this
+     * member dates from before a bundle update, and its caller has already received the outcome {@code Unknown}. The
+     * transaction bodies that held locks or turns no longer exist either.
      */
     void begin(Collection<LockHold> holds, MemberId self) {
         for (LockHold hold : holds) {

@@ -9,17 +9,22 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Measures how long the log was stalled while rows had a time to live, and reports that in an entry. Group's thread.
+ * Measures how long the log was stalled while rows had a time to live, and reports the duration in a log entry. Runs on
+ * the group's thread.
  *
- * <p>If members have lived through the outage, the one whose tick comes first afterwards reports it, by its monotonic
- * clock. No tick lies in between, so no time counts twice. After a recovery there are only wall clocks. Then all
- * members report, and the shortest outage counts. For its beginning, each member puts its clock into the log from time
- * to time, as an outage of no length.
+ * <p>If members kept running during the outage, the member whose tick is the first after the outage reports it, as
+ * measured by its monotonic clock. No tick lies within the outage, so no time is counted twice. After a recovery from
+ * disk, only wall clocks are available. In that case all members report, and the shortest reported outage is used. To
+ * record when such an outage began, each member periodically writes its wall-clock time to the log, as an outage of
+ * length zero.
  */
 final class OutageMeter {
 
     private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** Later than the rows of a topic expire. */
+    /**
+     * The number of ticks after which a member first writes its wall-clock time to the log. The short-lived rows of a
+     * topic expire earlier, so they cause no such entry.
+     */
     private static final int FIRST_CLOCK_TICKS = 5;
 
     private static final int CLOCK_TICKS = 600;
@@ -51,14 +56,19 @@ final class OutageMeter {
             rows.recovered(view, revision);
             if (isMember) {
                 long sinceMillis = rows.clockMillis();
-                // The member accepts submissions only after this view.
+                // Defer the submission, because the member accepts submissions only after this view has been applied.
                 context.execute(
                         () -> context.submitUntilOrdered(outage(revision, context.wallClockMillis() - sinceMillis)));
             }
         }
     }
 
-    /** @param hasTicked whether the entry has advanced the log's time */
+    /**
+     * Measures the time since the previous entry, and reports an outage if there was one. Called after each applied
+     * entry.
+     *
+     * @param hasTicked whether the entry has advanced the log's time
+     */
     void applied(Entry entry, boolean hasTicked, DatabaseState state) {
         long revision = state.revisionAt(entry.index());
         boolean wasMeasuring = isMeasuring;

@@ -9,7 +9,9 @@ import java.util.stream.Stream;
 import org.consort.Registration;
 import org.consort.database.LockHandle;
 
-/** See {@link org.consort.database.Database#onRelease}. Thread-safe. */
+/**
+ * Notifies listeners when a lock is no longer held; see {@link org.consort.database.Database#onRelease}. Thread-safe.
+ */
 final class ReleaseListeners {
 
     private record Listener(LockHandle handle, Runnable call, AtomicBoolean isOver) {}
@@ -39,7 +41,10 @@ final class ReleaseListeners {
         };
     }
 
-    /** A state machine starts to serve. */
+    /**
+     * Notifies the listeners of all locks that are not held in the machine's state. Called when a state machine starts
+     * to serve.
+     */
     void checkAll(DatabaseStateMachine machine) {
         byLock.keySet().forEach(lock -> check(machine, lock));
     }

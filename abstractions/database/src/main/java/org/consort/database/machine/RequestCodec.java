@@ -15,7 +15,7 @@ import org.consort.spi.ByteWriter;
 /** Encodes requests as log entries; the first byte is the kind of request. {@link DatabaseStateMachine} reads them. */
 final class RequestCodec {
 
-    /** Kinds of entries. */
+    /** The kinds of log entries. The first byte of an entry holds its kind. */
     static final int PUT_ONE = 1;
 
     static final int PUT_IF = 2;
@@ -30,7 +30,7 @@ final class RequestCodec {
     static final int TICK = 11;
     static final int COMPACT = 12;
     static final int ABANDON = 13;
-    /** A transaction that conflicts if another one has the turn for a row that it writes. */
+    /** A transaction that fails with a conflict if another transaction has the turn for a row that it writes. */
     static final int YIELDING_TRANSACTION = 14;
 
     static final int GRANT_LEASE = 15;
@@ -40,15 +40,18 @@ final class RequestCodec {
     /** New memory limits, followed by another request. */
     static final int LIMITS = 19;
 
-    /** Begins with the token of its caller. */
+    /**
+     * A transaction with relaxed size limits. The entry begins with a token that identifies the caller, so that the
+     * result can be passed directly instead of being copied into a response.
+     */
     static final int LARGE_TRANSACTION = 20;
 
-    /** The same with the limits of an ordinary transaction. */
+    /** Like {@code LARGE_TRANSACTION}, but with the size limits of an ordinary transaction. */
     static final int SHARED_TRANSACTION = 21;
 
     static final int DROP_IF_UNUSED = 22;
 
-    /** Kinds of steps. */
+    /** The kinds of steps in a transaction. */
     static final int IF_REVISION = 1;
 
     static final int IF_VALUE = 2;
@@ -142,7 +145,7 @@ final class RequestCodec {
                 .buffer();
     }
 
-    /** Renews or revokes a lease. */
+    /** Encodes a request to renew or revoke a lease, depending on {@code kind}. */
     static ByteBuffer lease(int kind, String table, long id) {
         return table(new ByteWriter(80), kind, table).putLong(id).buffer();
     }
@@ -155,7 +158,7 @@ final class RequestCodec {
                 .buffer();
     }
 
-    /** Reports how long the log was stalled before this index. */
+    /** Encodes a report of how long the log was stalled before the given index. */
     static ByteBuffer outage(long index, long millis, long clockMillis) {
         return new ByteWriter(32)
                 .putByte(OUTAGE)
@@ -170,10 +173,10 @@ final class RequestCodec {
     }
 
     /**
-     * A request for locks.
+     * Encodes a lock request.
      *
      * @param token identifies the caller at the member that sends the request
-     * @param permits of the semaphore, if the purpose is a permit
+     * @param permits the semaphore's number of permits, if the request is for a permit
      */
     static ByteBuffer lock(long token, LockRequest request, LockHold.Purpose purpose, int permits) {
         ByteWriter out =
@@ -214,7 +217,10 @@ final class RequestCodec {
         return out;
     }
 
-    /** Each part begins with its length, so that the one that does not run can be skipped. */
+    /**
+     * Encodes a branch step. Each of its two alternatives begins with its length, so that the alternative that does not
+     * run can be skipped.
+     */
     private static void branch(ByteWriter out, TransactionStep.Branch branch) {
         out.putByte(BRANCH).putInt(branch.conditions().size());
         for (Comparison condition : branch.conditions()) {

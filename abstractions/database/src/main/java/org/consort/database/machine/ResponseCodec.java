@@ -18,7 +18,7 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
-/** The responses of this model, and the outcomes that users get for them; see {@link Responses}. */
+/** Encodes the database's responses, and decodes them into the outcomes that callers receive; see {@link Responses}. */
 final class ResponseCodec {
 
     private static final int RESULTS = Responses.FIRST_OWN_KIND;
@@ -27,7 +27,9 @@ final class ResponseCodec {
 
     private ResponseCodec() {}
 
-    /** The response to a transaction, with its own revision and that of the database after it. */
+    /**
+     * Encodes the response to a transaction, including the transaction's revision and the database's revision after it.
+     */
     static ByteBuffer results(TransactionExecutor.Results results, long revision, long databaseRevision) {
         ByteWriter out = new ByteWriter(40 + 96 * results.rows().size())
                 .putByte(RESULTS)
@@ -56,17 +58,20 @@ final class ResponseCodec {
         Optional.ofNullable(row.writer).ifPresent(out::putId);
     }
 
-    /** The outcome of a request whose response is a number. */
+    /** Decodes the outcome of a request whose response is a number. */
     static Outcome<Long> number(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> in.getLong());
     }
 
-    /** The outcome of a transaction. */
+    /** Decodes the outcome of a transaction. */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> readResults(in));
     }
 
-    /** The outcome of a transaction whose result may be shared. Its response is then only its revision. */
+    /**
+     * Decodes the outcome of a transaction whose result may have been passed directly to the caller, as {@code result}.
+     * In that case, the response contains only the revision.
+     */
     static Outcome<CommitResult> committed(Outcome<ByteBuffer> outcome, @Nullable CommitResult result) {
         if (outcome instanceof Outcome.Done<ByteBuffer> applied
                 && applied.value().get(applied.value().position()) == RESULTS) {
@@ -82,7 +87,7 @@ final class ResponseCodec {
                         + ", but its result was lost because the database's bundle was updated: read the rows again");
     }
 
-    /** The result of a large transaction. It shares the rows with the store. */
+    /** Builds the result of a large transaction. The result refers to the stored rows instead of copying them. */
     static CommitResult shared(TransactionExecutor.Results results, long revision, long databaseRevision) {
         return new CommitResult(
                 revision,
@@ -95,7 +100,7 @@ final class ResponseCodec {
                 databaseRevision);
     }
 
-    /** The outcome of a request for locks that were granted at once. */
+    /** Decodes the outcome of a lock request that did not have to wait. */
     static Outcome<LockHandle> granted(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(
                 outcome,

@@ -7,15 +7,19 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the work of one transaction, because the group waits for it. All members must count the same, so versions that
- * have left the history are free: members differ in how long they keep those.
+ * Limits the work of one transaction, because the whole group waits while it runs. All members must arrive at the same
+ * count. Versions that have been dropped from the history are therefore not counted, because members keep them for
+ * different lengths of time.
  */
 final class RowBudget {
 
-    /** More than the history can have without a large transaction. */
+    /**
+     * The maximum number of old versions that a transaction may skip. The history can hold more than this only after a
+     * large transaction.
+     */
     private static final int MAX_SKIPPED = 1 << 21;
 
-    /** A large transaction may compare, read and delete everything. */
+    /** How often a large transaction may visit all rows: once each to compare, to read and to delete them. */
     private static final int PASSES = 3;
 
     private static final int CHEAP_BYTES = 16 << 10;
@@ -40,7 +44,10 @@ final class RowBudget {
         return new RowBudget(store, Transaction.MAX_RANGE_ROWS, MAX_SKIPPED, Transaction.MAX_BYTES);
     }
 
-    /** Its result shares the values with the store, so their size costs nothing. */
+    /**
+     * Returns the budget for a large transaction. It has no limit on the bytes read, because the result refers to the
+     * stored values instead of copying them.
+     */
     static RowBudget large(RowStore store) {
         long rows =
                 store.directory().tables().stream().mapToLong(Table::rowCount).sum();
@@ -59,8 +66,8 @@ final class RowBudget {
     }
 
     /**
-     * Returns the row at a revision, or null if there is none. Counts it, and the later versions and deletions on the
-     * way.
+     * Returns the row at a revision, or null if there is none. Charges the row to the budget, as well as any newer
+     * versions and deletion markers that had to be skipped.
      */
     @Nullable
     RowVersion rowAt(RowVersions versions, long revision) {
@@ -103,7 +110,7 @@ final class RowBudget {
         }
     }
 
-    /** Whether the result is small. */
+    /** Returns true if the result is small enough to be copied into a response. */
     boolean isCheapToCopy() {
         return bytes + rows * Limits.ROW_HEAP_BYTES <= CHEAP_BYTES;
     }

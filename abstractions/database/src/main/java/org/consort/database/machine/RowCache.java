@@ -4,20 +4,29 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the rows that were looked up last, by hash. A row that is written often is found with a few memory accesses,
- * while the sorted map needs as many for each of its levels. Group's thread.
+ * A hash-based cache of the most recently looked-up rows. It finds a frequently written row with a few memory accesses,
+ * whereas the table's skip list needs that many for each of its levels. Accessed only on the group's thread.
  */
 final class RowCache {
 
     private static final int SLOTS = 1 << 16;
 
-    /** The size until this many rows were added. Many groups hardly use their database. */
+    /**
+     * The initial number of slots. The cache grows to full size only after this many rows were added, because many
+     * groups hardly use their database.
+     */
     private static final int FIRST_SLOTS = 1 << 8;
 
-    /** A row may be in any slot of its set. With one slot, a third of 25,000 rows would evict each other. */
+    /**
+     * The number of slots in each set of this set-associative cache. With only one slot per set, a third of 25,000 rows
+     * would evict each other.
+     */
     private static final int WAYS = 8;
 
-    /** The key of a deleted row stays here, outside the memory budget. */
+    /**
+     * The maximum length of a cached key. The key of a deleted row stays in the cache, where the memory budget does not
+     * count it.
+     */
     private static final int KEY_LIMIT_BYTES = 128;
 
     private @Nullable RowVersions[] slots = new RowVersions[FIRST_SLOTS];
@@ -27,7 +36,7 @@ final class RowCache {
 
     private long added;
 
-    /** The versions of a key's row; null if the table has none. */
+    /** Returns the versions of the row with this key, or null if the table has none. */
     @Nullable
     RowVersions find(Table table, byte[] key) {
         int hash = table.hash ^ TableDirectory.hash(key);
@@ -41,7 +50,7 @@ final class RowCache {
         }
         RowVersions versions = table.versions(key);
         if (versions != null && key.length <= KEY_LIMIT_BYTES) {
-            // The oldest row of the set leaves it.
+            // Insert the row at the front of its set, evicting the oldest row.
             System.arraycopy(slots, first, slots, first + 1, WAYS - 1);
             System.arraycopy(tags, first, tags, first + 1, WAYS - 1);
             slots[first] = versions;

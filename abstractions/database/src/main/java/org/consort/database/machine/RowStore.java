@@ -17,18 +17,18 @@ import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows, in all versions that can still be read. An entry writes versions on the group's thread, and
- * {@link #publish} makes them visible to other threads, all at once. Other threads read by revision, so a read costs
- * nothing and blocks nobody.
+ * Stores the rows, in all versions that can still be read. An entry writes versions on the group's thread, and
+ * {@link #publish} makes them visible to other threads atomically. Other threads read at a fixed revision, so a read
+ * needs no lock and never blocks a writer.
  */
 final class RowStore {
 
-    /** The smallest region of the G1 collector. */
+    /** The minimum region size of the G1 garbage collector. */
     private static final int REGION_BYTES = 1 << 20;
 
     private static final int ARRAY_HEADER_BYTES = 16;
 
-    /** The key of the version that marks a drop in the history. */
+    /** The key of the marker version that records the drop of a table in the history. */
     static final byte[] DROP_KEY = {0};
 
     private final TableDirectory directory = new TableDirectory();
@@ -36,7 +36,7 @@ final class RowStore {
     private final WriteHistory history;
     private final ExpiringRows expiring = new ExpiringRows();
     private final TreeSet<RowVersion> claimed = new TreeSet<>(RowVersion.BY_ROW);
-    /** By the revision of the drop. */
+    /** The dropped tables that the history still refers to, keyed by the revision at which they were dropped. */
     private final NavigableMap<Long, Table> dropped = new ConcurrentSkipListMap<>();
 
     private final Leases leases = new Leases();
@@ -53,7 +53,7 @@ final class RowStore {
         this.ticks = ticks;
     }
 
-    /** A copy without rows, which still has the tables and their sizes. */
+    /** Returns a copy without rows, which still has the tables and their sizes. */
     RowStore emptied() {
         RowStore emptied = new RowStore(revision, revision, ticks);
         directory.tables().forEach(table -> emptied.directory.add(table.emptied()));
@@ -73,7 +73,10 @@ final class RowStore {
         return expiring;
     }
 
-    /** The tables that were dropped after a revision that is still in the history. Any thread. */
+    /**
+     * Returns the tables that were dropped after the given revision, which must still be in the history. May be called
+     * on any thread.
+     */
     Collection<Table> droppedAfter(long since) {
         return dropped.tailMap(since, false).values();
     }
@@ -82,26 +85,29 @@ final class RowStore {
         return leases;
     }
 
-    /** The revision of the last entry that wrote something. Any thread. */
+    /** Returns the revision of the last entry that wrote something. May be called on any thread. */
     long revision() {
         return revision;
     }
 
-    /** The versions of a key's row; null if the table has none. Group's thread. */
+    /**
+     * Returns the versions of the row with this key, or null if the table has none. Must be called on the group's
+     * thread.
+     */
     @Nullable
     RowVersions versions(Table table, byte[] key) {
         return cache.find(table, key);
     }
 
-    /** The approximate memory that the rows take. Other threads may see an earlier number. */
+    /** Returns the approximate memory that the rows take. Threads other than the group's may see a stale value. */
     long heapBytes() {
         return heapBytes;
     }
 
     /**
-     * The memory that a row takes. An array never crosses the border of a G1 region, unless it has whole regions to
-     * itself. So 350 KiB take half a region, and 520 KiB a whole one. All members must count the same, whichever
-     * collector they use.
+     * Returns the memory that a row takes, allowing for the space that G1 wastes. An array never crosses the boundary
+     * of a G1 region unless it occupies whole regions, so a value of 350 KiB takes half a region, and one of 520 KiB a
+     * whole region. The formula is used with every collector, because all members must compute the same size.
      */
     static long heapBytes(byte[] key, byte[] value) {
         int array = value.length + ARRAY_HEADER_BYTES;
@@ -115,19 +121,20 @@ final class RowStore {
     }
 
     /**
-     * The memory that other models and groups can't have. That includes deleted rows, if the history holds more of them
-     * than its own share. They don't count against this store's limit, because new writes push them out.
+     * Returns the memory that this store makes unavailable to other models and groups. It includes the overwritten and
+     * deleted rows in the history, as far as they exceed the history's own limit. Those rows do not count against this
+     * store's limit, because new writes evict them.
      */
     long heldBytes() {
         return heapBytes + Math.max(0, history.replacedBytes() - history.limitBytes());
     }
 
-    /** How much memory the rows may take. Any thread. */
+    /** Returns how much memory the rows may take. May be called on any thread. */
     long limitBytes() {
         return limitBytes;
     }
 
-    /** Takes over the limits for the rows and for the history, from an entry or a snapshot. */
+    /** Reads the memory limits for the rows and the history from a log entry or a snapshot, and applies them. */
     void readLimits(ByteReader in) {
         long rowBytes = in.getLong(0, Long.MAX_VALUE);
         history.limit(in.getLong(0, Limits.HISTORY_BYTES));
@@ -137,7 +144,7 @@ final class RowStore {
     /**
      * Checks that the rows may take this much more memory. A write that needs no more is always allowed.
      *
-     * @throws DeclinedException if they may not
+     * @throws DeclinedException if the rows would exceed the limit
      */
     void checkRoom(long growthBytes, boolean isInReserve) {
         if (growthBytes > 0 && heapBytes + growthBytes > limitBytes && !isInReserve) {
@@ -178,12 +185,12 @@ final class RowStore {
         leases.remove(lease);
     }
 
-    /** The size of a row, as quotas count it. */
+    /** Returns the size of a row, as quotas count it. */
     static long bytes(byte[] key, byte[] value) {
         return (long) key.length + value.length + TableInfo.ROW_OVERHEAD_BYTES;
     }
 
-    /** Makes visible what an entry wrote, if it wrote anything. */
+    /** Makes the writes of the current entry, if there are any, visible to other threads. */
     void publish(long at) {
         RowVersion commit = first;
         if (commit != null) {
@@ -216,14 +223,17 @@ final class RowStore {
             ended.add(lease);
             lease.rows.forEach(versions -> over.add(Objects.requireNonNull(versions.head)));
         }
-        // In the order of a snapshot, so that watches get the same events at every member.
+        // Sort the rows as a snapshot does, so that watches receive the same events in the same order at every member.
         over.sort(RowVersion.BY_ROW);
         over.forEach(version -> append(RowVersion.tombstone(version.versions, RowVersion.EXPIRED, at)));
         ended.forEach(leases::remove);
         publish(at);
     }
 
-    /** Frees the rows that former members have claimed. Returns whether there were any. */
+    /**
+     * Puts the queue rows that were claimed by members no longer in the view back into their queues. Returns true if
+     * there were any.
+     */
     boolean requeueAbandoned(View view, long at) {
         List<RowVersion> abandoned = claimed.stream()
                 .filter(row -> !view.contains(Objects.requireNonNull(row.writer)))
@@ -240,10 +250,11 @@ final class RowStore {
      * Drops a table. Its last writes stay in the history, like those of deleted rows. An unused table has only deleted
      * rows, and stays readable at earlier revisions.
      *
-     * @param kind of the version that marks the drop in the history
+     * @param kind the kind of the version that marks the drop in the history
      */
     void drop(Table table, byte kind, long at) {
-        // First, so that a concurrent reader finds the table in one of the two places.
+        // Add the table to the dropped tables before removing it from the directory, so that a concurrent reader finds
+        // it in one of the two.
         adoptDropped(table, at);
         directory.remove(table);
         RowVersions marker = table.versions(DROP_KEY);
@@ -259,7 +270,10 @@ final class RowStore {
         }
     }
 
-    /** Reads the table or the indexes, whichever is smaller. */
+    /**
+     * Removes a dropped table's rows from the indexes of expiring and claimed rows. Iterates over the table or over the
+     * indexes, whichever is smaller.
+     */
     private void unindexRows(Table table) {
         if (table.rowCount() < expiring.size() + claimed.size()) {
             table.rows().values().stream()
@@ -284,7 +298,7 @@ final class RowStore {
         revision = Math.max(revision, table.created);
     }
 
-    /** Takes over the versions of a row from a snapshot, newest first. */
+    /** Counts and indexes a row whose versions were read from a snapshot. */
     void adopt(RowVersions versions) {
         RowVersion row = versions.row();
         count(versions.table, null, row);
@@ -318,7 +332,7 @@ final class RowStore {
         }
     }
 
-    /** Takes over the history from a snapshot: all versions that are newer than the floor. */
+    /** Rebuilds the history from the versions in a snapshot that are newer than the oldest readable revision. */
     void adopt(List<RowVersion> recent) {
         recent.sort(Comparator.<RowVersion>comparingLong(v -> v.revision).thenComparing(RowVersion.BY_ROW));
         for (int i = 0; i < recent.size(); ) {
@@ -357,12 +371,13 @@ final class RowStore {
     }
 
     /**
-     * A new version that is to be written.
+     * A new version of a row that is about to be written.
      *
      * @param expires the tick at which the row expires; 0 for never
      * @param lifeStart the revision that set {@code expires}
-     * @param lease its ID; {@link Lease#NONE} if the row has none, which it must if it expires by itself
-     * @param at the revision
+     * @param lease the ID of the row's lease, or {@link Lease#NONE}; a row with its own time to live must not have a
+     *     lease
+     * @param at the revision of the write
      */
     record Draft(
             byte kind,
@@ -373,12 +388,12 @@ final class RowStore {
             long at,
             @Nullable MemberId writer) {
 
-        /** A row whose time to live, if it has one, begins now. */
+        /** Creates a draft of a row whose time to live, if it has one, begins with this write. */
         Draft(byte kind, byte[] value, long expires, long lease, long at, @Nullable MemberId writer) {
             this(kind, value, expires, at, lease, at, writer);
         }
 
-        /** An ordinary row that does not expire. */
+        /** Creates a draft of an ordinary row that does not expire. */
         Draft(byte[] value, long at, @Nullable MemberId writer) {
             this(RowVersion.PUT, value, 0, Lease.NONE, at, writer);
         }

@@ -8,19 +8,21 @@ import org.consort.database.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version of a row that one write created. Immutable, except that its links to other versions are cut when nobody
- * can read those any more.
+ * The version of a row that one write created. Immutable, except that its links to other versions are cut once those
+ * versions can no longer be read.
  */
 final class RowVersion {
 
     static final byte PUT = 0;
     static final byte DELETED = 1;
     static final byte EXPIRED = 2;
-    /** Tells watches that the table was dropped. Its key has no meaning. */
+    /**
+     * The kind of a marker version that notifies watches that the table was dropped. The marker's key has no meaning.
+     */
     static final byte DROPPED = 3;
-    /** A row of a queue that is free. */
+    /** The kind of a queue row that no member has claimed. */
     static final byte QUEUED = 4;
-    /** A row of a queue that its writer has claimed. */
+    /** The kind of a queue row that has been claimed. The version's writer is the claiming member. */
     static final byte CLAIMED = 5;
     /** Like {@link #DROPPED}, but the table had no rows, so watches have missed nothing. */
     static final byte DROPPED_UNUSED = 6;
@@ -42,10 +44,13 @@ final class RowVersion {
     /** The revision at which the row was created. */
     final long created;
 
-    /** 1 for the version that created the row, and so on. */
+    /** The version number within the row: 1 for the version that created the row, 2 for the next, and so on. */
     final long number;
 
-    /** A row can't have both a lease and a time to live, so they share this field. */
+    /**
+     * The lease ID or, if the row has a time to live, the revision that set it. One field suffices because a row cannot
+     * have both.
+     */
     private final long leaseOrLifeStart;
 
     final @Nullable MemberId writer;
@@ -70,7 +75,7 @@ final class RowVersion {
         this.number = number;
     }
 
-    /** The version that follows the current one. */
+    /** Creates the version that succeeds the row's current version. */
     static RowVersion put(RowVersions versions, RowStore.Draft draft) {
         RowVersion row = versions.row();
         return row == null
@@ -78,22 +83,25 @@ final class RowVersion {
                 : new RowVersion(versions, draft, row.created, row.number + 1);
     }
 
-    /** The version that marks a row as deleted or expired. */
+    /** Creates a version that marks a row as deleted or expired. */
     static RowVersion tombstone(RowVersions versions, byte kind, long at) {
         return new RowVersion(versions, new RowStore.Draft(kind, NO_VALUE, 0, Lease.NONE, at, null), 0, 0);
     }
 
-    /** The ID of its lease, or {@link Lease#NONE}. */
+    /** Returns the ID of the row's lease, or {@link Lease#NONE}. */
     long lease() {
         return expires == 0 ? leaseOrLifeStart : Lease.NONE;
     }
 
-    /** The revision that set its time to live. An update keeps it. Without a time to live, its own revision. */
+    /**
+     * Returns the revision that set the row's time to live, which an update does not change. For a row without a time
+     * to live, returns the revision of this version.
+     */
     long lifeStart() {
         return expires == 0 ? revision : leaseOrLifeStart;
     }
 
-    /** A later version with the same time to live or lease. */
+    /** Returns a draft of a later version with the same time to live or lease. */
     RowStore.Draft updated(byte newKind, byte[] newValue, long at, MemberId by) {
         return new RowStore.Draft(newKind, newValue, expires, lifeStart(), lease(), at, by);
     }
@@ -111,8 +119,8 @@ final class RowVersion {
     }
 
     /**
-     * Orders the free rows of a queue. After two claims a row goes to the back, so that it can't block the others by
-     * crashing every worker.
+     * Returns the sort key of an unclaimed row in its queue. A row that has been claimed twice moves to the back, so
+     * that a row that crashes every worker cannot block the rest of the queue.
      */
     byte[] placeInQueue() {
         byte[] key = versions.key;
@@ -126,12 +134,12 @@ final class RowVersion {
                         .array();
     }
 
-    /** Its size, as the memory limits count it. */
+    /** Returns the size of this version, as the memory limits count it. */
     long heapBytes() {
         return RowStore.heapBytes(versions.key, value);
     }
 
-    /** Its size, as quotas count it. */
+    /** Returns the size of this version, as quotas count it. */
     long bytes() {
         return RowStore.bytes(versions.key, value);
     }

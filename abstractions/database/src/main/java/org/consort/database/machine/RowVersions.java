@@ -3,7 +3,7 @@ package org.consort.database.machine;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** All versions of one row, newest first. The group's thread writes, any thread reads. */
+/** All versions of one row, newest first. Only the group's thread writes, but any thread may read. */
 final class RowVersions {
 
     final Table table;
@@ -16,8 +16,8 @@ final class RowVersions {
     }
 
     /**
-     * Whether these are the current versions of this key in this table. A row that was removed from the table has no
-     * versions.
+     * Returns true if this object holds the current versions of the given key in the given table. It has no versions
+     * once the row has been removed from the table.
      */
     boolean isAt(Table in, byte[] at) {
         return table == in && head != null && Arrays.equals(key, at);
@@ -36,14 +36,14 @@ final class RowVersions {
         return version;
     }
 
-    /** The row at a revision; null if it did not exist. */
+    /** Returns the row at a revision, or null if it did not exist at that revision. */
     @Nullable
     RowVersion rowAt(long revision) {
         RowVersion version = at(revision);
         return version != null && version.isRow() ? version : null;
     }
 
-    /** The current row; null if it does not exist. Group's thread. */
+    /** Returns the current row, or null if it does not exist. Must be called on the group's thread. */
     @Nullable
     RowVersion row() {
         return rowAt(Long.MAX_VALUE);

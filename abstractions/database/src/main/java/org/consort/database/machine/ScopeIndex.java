@@ -16,12 +16,12 @@ import org.consort.database.KeyRange;
 import org.consort.internal.IntervalTree;
 
 /**
- * Scopes by their keys. Scopes with the same keys form one queue, the oldest request first, so a search can skip
- * thousands of them. Group's thread.
+ * An index of lock scopes by their key ranges. Scopes with the same keys form one queue, oldest request first, so that
+ * a search can skip thousands of them at once. Accessed only on the group's thread.
  */
 final class ScopeIndex {
 
-    /** Greater than all keys. */
+    /** A sentinel that compares greater than all keys. */
     private static final byte[] END = new byte[0];
 
     private static final Comparator<LockScope> OLDEST_FIRST = Comparator.comparing(LockScope::hold);
@@ -30,7 +30,9 @@ final class ScopeIndex {
 
     private final NavigableMap<byte[], NavigableSet<LockScope>> points = new TreeMap<>(Arrays::compareUnsigned);
     private final IntervalTree<byte[], NavigableSet<LockScope>> ranges = new IntervalTree<>(ScopeIndex::compare);
-    /** Looked up by range, never iterated: its order is arbitrary. */
+    /**
+     * The queue of scopes for each key range. Must never be iterated, because the iteration order is not deterministic.
+     */
     private final Map<KeyRange, RangeQueue> rangeQueues = new HashMap<>();
 
     private static int compare(byte[] one, byte[] other) {
@@ -78,7 +80,8 @@ final class ScopeIndex {
     }
 
     /**
-     * Whether any scope matches that overlaps this one and was requested before the lock with the ID {@code before}.
+     * Returns true if the predicate accepts any scope that overlaps {@code with} and was requested before the lock with
+     * the ID {@code before}.
      */
     boolean any(LockScope with, long before, Predicate<LockScope> such) {
         if (isEmpty()) {
@@ -101,7 +104,7 @@ final class ScopeIndex {
         return false;
     }
 
-    /** Whether any scope that covers a key matches. */
+    /** Returns true if the predicate accepts any scope that covers the key. */
     boolean anyOver(byte[] key, Predicate<LockScope> such) {
         if (!ranges.isEmpty() && ranges.anyMatch(key, key, queue -> anyIn(queue, Long.MAX_VALUE, such))) {
             return true;
@@ -110,7 +113,7 @@ final class ScopeIndex {
         return queue != null && anyIn(queue, Long.MAX_VALUE, such);
     }
 
-    /** The oldest lock with a scope that has all keys of this one. */
+    /** Returns the oldest lock that has a scope covering all keys of the given scope. */
     Optional<LockHold> oldestCovering(LockScope scope) {
         NavigableSet<LockScope> point = scope.isPoint() ? points.get(scope.from()) : null;
         LockHold oldest = point == null ? null : point.first().hold();

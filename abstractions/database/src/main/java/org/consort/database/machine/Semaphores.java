@@ -8,7 +8,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consort.database.Key;
 
-/** The permits that are held or waited for. Those of one key are granted in the order of the log. Group's thread. */
+/**
+ * The semaphore permits that are held or waited for. The permits of one semaphore, which a key identifies, are granted
+ * in log order. Accessed only on the group's thread.
+ */
 final class Semaphores {
 
     private record Name(long table, Key key) {
@@ -26,10 +29,13 @@ final class Semaphores {
         }
     }
 
-    /** Never iterated: its order is arbitrary. */
+    /** The permits of each semaphore. Must never be iterated, because the iteration order is not deterministic. */
     private final Map<Name, Permits> all = new HashMap<>();
 
-    /** Adds a permit. It must be removed before it is granted, and then added again. */
+    /**
+     * Adds a held or requested permit. When a request is granted, the caller must remove it before the grant and add it
+     * again afterwards.
+     */
     void add(LockHold permit) {
         all.computeIfAbsent(Name.of(permit), name -> new Permits(new TreeSet<>(), new TreeSet<>()))
                 .setOf(permit)
@@ -43,7 +49,10 @@ final class Semaphores {
         });
     }
 
-    /** What a request has to wait for: the holders if no permit is free, or else earlier requests. */
+    /**
+     * Returns the permits that block a request: the held permits if none is free, otherwise the earlier waiting
+     * requests.
+     */
     SortedSet<LockHold> blockers(LockHold request) {
         Permits permits = all.get(Name.of(request));
         if (permits == null) {
@@ -54,7 +63,10 @@ final class Semaphores {
                 : permits.waiting().headSet(request);
     }
 
-    /** The request of the same semaphore that can be granted now. */
+    /**
+     * Returns the next waiting request that can be granted now, if any, for the semaphore to which the given permit
+     * belongs.
+     */
     Optional<LockHold> next(LockHold any) {
         return Optional.ofNullable(all.get(Name.of(any)))
                 .flatMap(permits -> permits.waiting().stream().findFirst())

@@ -29,8 +29,8 @@ final class SnapshotReads {
     private SnapshotReads() {}
 
     /**
-     * Converts versions for a reader. A long list converts them when they are read, because rows can take more memory
-     * than the store itself.
+     * Converts row versions to a list for a caller. A long list converts its elements lazily, because the converted
+     * rows can take more memory than the store itself.
      */
     static <S, T> List<T> listOf(List<S> versions, Function<S, T> convert) {
         List<T> computed = ComputedList.map(versions, convert);
@@ -48,7 +48,7 @@ final class SnapshotReads {
                 Optional.ofNullable(version.writer));
     }
 
-    /** The current version of a row. */
+    /** Returns the current version of a row, or empty if the row or the table does not exist. */
     static Optional<Row> get(RowStore store, String table, Key key) {
         Table there = store.directory().get(table);
         if (there == null) {
@@ -67,9 +67,9 @@ final class SnapshotReads {
     }
 
     /**
-     * The same, but the table must exist.
+     * Returns the current version of a row in a table that must exist.
      *
-     * @throws DeclinedException if it does not
+     * @throws DeclinedException if the table does not exist
      */
     static Optional<Row> find(RowStore store, String table, Key key) {
         return get(store, store.directory().find(table).name, key);
@@ -86,7 +86,7 @@ final class SnapshotReads {
         }
     }
 
-    /** The current rows. */
+    /** Returns a snapshot of the rows at the current revision. */
     static Pinned now(RowStore store) {
         while (true) {
             long revision = store.revision();
@@ -98,9 +98,9 @@ final class SnapshotReads {
     }
 
     /**
-     * The rows at a revision.
+     * Returns a snapshot of the rows at a revision.
      *
-     * @throws ConsortException if they are no longer kept, or this member has not reached the revision yet
+     * @throws ConsortException if the revision is no longer kept, or this member has not reached it yet
      */
     static Pinned at(RowStore store, long revision) {
         if (revision > store.revision()) {
@@ -126,7 +126,7 @@ final class SnapshotReads {
                 + store.history().floor();
     }
 
-    /** A reading that keeps its revision readable until it is closed. */
+    /** A snapshot that keeps its revision readable until it is closed. */
     static final class Pinned implements DatabaseSnapshot {
         private final RowStore store;
         private final WriteHistory.Pin pin;
@@ -199,7 +199,11 @@ final class SnapshotReads {
             throw new RejectedException(why.reason(), why.detail());
         }
 
-        /** Looks in the order in which a table moves, so that it is not missed on its way. */
+        /**
+         * Finds the table with this name at the snapshot's revision. A dropped table moves from the directory to the
+         * list of dropped tables and then to the pin, so the search follows the same order and cannot miss a table that
+         * is being moved.
+         */
         private @Nullable Table find(String name) {
             Table current = store.directory().get(name);
             if (current != null && current.created <= revision()) {

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.SortedMap;
 
 /**
- * Rows that are in the order of their keys already, in the form from which a skip list is built in linear time, without
- * any search. It supports only iteration.
+ * Presents already sorted rows as a {@code SortedMap}, from which a skip list can be built in linear time without any
+ * search. Supports only iteration.
  */
 final class SortedRows extends AbstractMap<byte[], RowVersions> implements SortedMap<byte[], RowVersions> {
 

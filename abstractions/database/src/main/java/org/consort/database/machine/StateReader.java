@@ -42,7 +42,11 @@ final class StateReader {
     private long revision;
     private long floor;
 
-    /** @param progress called from time to time with the memory that the state takes so far, in bytes */
+    /**
+     * Creates a reader for one snapshot.
+     *
+     * @param progress called periodically with the memory that the state takes so far, in bytes
+     */
     StateReader(ByteStreamReader in, LongConsumer progress) {
         this.progress = progress;
         this.in = in;

@@ -24,9 +24,9 @@ import org.consort.spi.model.Snapshot;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the state as of one revision, while the log continues. Locks, leases and names are captured at once. Rows are
- * read from their versions one by one, so the snapshot needs no memory of its own, except that versions are kept if
- * their rows are overwritten in the meantime. {@link StateReader} reads it.
+ * Writes the state as of one revision, while the log continues. Locks, leases and table names are captured immediately.
+ * Rows are read from their versions one by one, so the snapshot needs no memory of its own, except that versions are
+ * kept if their rows are overwritten in the meantime. {@link StateReader} reads the result.
  */
 final class StateSnapshot implements Snapshot {
 
@@ -40,21 +40,27 @@ final class StateSnapshot implements Snapshot {
     private final List<Table> tables;
     private final List<TableRows> rows;
     private final MemoryBudget budget;
-    /** The bytes that it has reported to the budget; negative once it is closed. */
+    /**
+     * The size of the old row versions that this snapshot keeps alive and has reported to the memory budget. Negative
+     * once the snapshot is closed.
+     */
     private final AtomicLong keptBytes = new AtomicLong();
 
-    /** The rows of a table, which stay even if it is dropped while they are written. */
+    /** The rows of a table. They remain available even if the table is dropped while the snapshot is being written. */
     private record TableRows(Collection<RowVersions> all, boolean isDropped) {}
 
     /**
-     * @param parts the tables and the rows ({@code TABLE/KEY}) to write, without any locks; null for the whole state
+     * Captures the state at its current revision.
+     *
+     * @param parts the tables and the rows ({@code TABLE/KEY}) to write, in which case no locks are written; null for
+     *     the whole state
      */
     StateSnapshot(DatabaseState state, long epoch, @Nullable Set<String> parts, MemoryBudget budget) {
         this.budget = budget;
         RowStore store = state.store();
         this.history = store.history();
         this.revision = store.revision();
-        // Only the group's thread raises the floor, and this is the group's thread.
+        // The pin cannot fail: only the group's thread raises the history's floor, and this code runs on that thread.
         this.pin = Objects.requireNonNull(history.pin(history.floor(), revision, this::keep));
         this.tables = new ArrayList<>(store.directory().tables());
         tables.addAll(store.droppedAfter(pin.from()));
@@ -82,7 +88,10 @@ final class StateSnapshot implements Snapshot {
                 .toList();
     }
 
-    /** The state that it was taken from. Unlike the snapshot, that follows the log. */
+    /**
+     * Returns the live state from which this snapshot was taken. Unlike the snapshot, the live state changes as further
+     * entries are applied.
+     */
     DatabaseState source() {
         return source;
     }
@@ -121,7 +130,7 @@ final class StateSnapshot implements Snapshot {
             versions.add(version);
             version = version.previous;
         }
-        // Of a dropped table, only the history remains.
+        // For a dropped table, write only the rows that still appear in the history.
         if (version != null && version.isRow() && !(isDropped && versions.isEmpty())) {
             versions.add(version);
         }
@@ -139,7 +148,8 @@ final class StateSnapshot implements Snapshot {
     }
 
     /**
-     * Writers are numbered from 1 in the order in which they appear. The first use of a number is followed by the ID.
+     * Writes the member that wrote a row version, as a number. Members are numbered from 1 in order of appearance, and
+     * the first use of a number is followed by the member's ID.
      */
     private static void writeWriter(ByteStreamWriter out, @Nullable MemberId writer, Map<MemberId, Integer> numbers)
             throws IOException {

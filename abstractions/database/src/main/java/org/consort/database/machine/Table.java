@@ -13,7 +13,8 @@ import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A table: its rows, ordered by key, and the locks on them. The group's thread writes it; any thread reads its rows.
+ * A table: its rows, ordered by key, and the locks on them. Only the group's thread modifies it, but any thread may
+ * read its rows.
  */
 final class Table {
 
@@ -22,20 +23,22 @@ final class Table {
     final int hash;
     final long created;
     final LockScopes scopes = new LockScopes();
-    /** The scopes of turns, which do not block writers. */
+    /**
+     * The scopes of the turns that optimistic transactions hold or wait for. Unlike locks, turns do not block writes.
+     */
     final LockScopes turns = new LockScopes();
 
-    /** By ID. */
+    /** The table's leases, by ID. */
     final NavigableMap<Long, Lease> leases = new TreeMap<>();
 
-    /** The free rows of its queues, by {@link RowVersion#placeInQueue}. */
+    /** The unclaimed rows of the table's queues, sorted by {@link RowVersion#placeInQueue}. */
     final NavigableMap<byte[], RowVersion> queued = new TreeMap<>(SortedRows.KEY_ORDER);
 
-    /** Whether it has reserves of its own; see {@link Limits#isReserved}. */
+    /** True if the table has its own reserve of memory and locks; see {@link Limits#isReserved}. */
     final boolean isReserved;
-    /** How many locks count against its reserve. */
+    /** The number of locks that count against this table's reserve. */
     int reservedLocks;
-    /** How many scopes of locks, turns and permits refer to it, held or waiting. */
+    /** The number of held or waiting scopes of locks, turns and permits that refer to this table. */
     int scopeCount;
 
     private volatile long dropped;
@@ -56,7 +59,7 @@ final class Table {
         this.quota = quota;
     }
 
-    /** The same table without rows. It still reports how many there were. */
+    /** Returns a copy of the table without rows. The copy still reports the original row count and size. */
     Table emptied() {
         Table emptied = new Table(name, created, quota);
         emptied.bytes = bytes;
@@ -71,14 +74,14 @@ final class Table {
     }
 
     /**
-     * The versions of all rows, or of those in a range. Weakly consistent: other threads see at least the rows that
-     * existed when they began.
+     * Returns the versions of the rows in a key range. The map is weakly consistent: another thread sees at least the
+     * rows that existed when it began to iterate.
      */
     NavigableMap<byte[], RowVersions> rows(byte[] from, Optional<byte[]> to) {
         return range(versionsByKey, from, to);
     }
 
-    /** The result keeps its rows when the table is dropped. */
+    /** Returns the versions of all rows. The returned map keeps its rows even if the table is dropped later. */
     NavigableMap<byte[], RowVersions> rows() {
         return versionsByKey;
     }
@@ -88,7 +91,7 @@ final class Table {
     }
 
     /**
-     * The lease with this ID.
+     * Returns the lease with this ID.
      *
      * @throws DeclinedException if there is none
      */
@@ -108,12 +111,12 @@ final class Table {
         return versions;
     }
 
-    /** Replaces all rows with these, which are in the order of their keys. */
+    /** Replaces all rows with the given rows, which must be sorted by key. */
     void load(List<RowVersions> sorted) {
         versionsByKey = new ConcurrentSkipListMap<>(new SortedRows(sorted));
     }
 
-    /** Releases all rows but these. A concurrent reader must check {@link #isReadableAt} after it has read. */
+    /** Frees all rows except the given ones. A concurrent reader must check {@link #isReadableAt} after it has read. */
     void releaseRows(List<RowVersions> kept) {
         hasReleasedRows = true;
         load(kept);
@@ -125,13 +128,16 @@ final class Table {
         dropped = at;
     }
 
-    /** Whether it existed at a revision, and has not released its rows since. Any thread. */
+    /**
+     * Returns true if the table existed at the revision and its rows have not been freed since. May be called on any
+     * thread.
+     */
     boolean isReadableAt(long revision) {
         long end = dropped;
         return created <= revision && (end == 0 || revision < end) && !hasReleasedRows;
     }
 
-    /** The revision at which it was dropped; 0 if it exists. */
+    /** Returns the revision at which the table was dropped, or 0 if it still exists. */
     long dropped() {
         return dropped;
     }
@@ -141,8 +147,8 @@ final class Table {
     }
 
     /**
-     * Updates the counts when one version replaces another. Null means that there is no row, and so does a deleted
-     * version.
+     * Updates the table's row count and sizes when one version replaces another. Both null and a deletion marker count
+     * as no row.
      */
     void count(@Nullable RowVersion before, @Nullable RowVersion after) {
         bytes += bytesOf(after) - bytesOf(before);
@@ -151,9 +157,9 @@ final class Table {
     }
 
     /**
-     * Checks that this many more bytes fit.
+     * Checks that the table can grow by the given number of bytes.
      *
-     * @throws DeclinedException if they don't
+     * @throws DeclinedException if the table would exceed its quota
      */
     void checkQuota(long more) {
         if (more > 0 && bytes + more > quota) {
@@ -168,17 +174,20 @@ final class Table {
         return rows;
     }
 
-    /** The approximate memory that its rows take. */
+    /** Returns the approximate memory that the table's rows take. */
     long heapBytes() {
         return heapBytes;
     }
 
-    /** Whether it may grow by this much even if the database is full. */
+    /** Returns true if the table's reserve allows it to grow by this much even if the database is full. */
     boolean hasReserveFor(long growthBytes) {
         return isReserved && heapBytes + growthBytes <= Limits.RESERVED_BYTES;
     }
 
-    /** Whether creating it again would restore everything that it has. */
+    /**
+     * Returns true if dropping and recreating the table would lose nothing: it has no rows, leases or locks, and the
+     * default quota.
+     */
     boolean isUnused() {
         return rows == 0 && leases.isEmpty() && scopeCount == 0 && quota == TableInfo.DEFAULT_QUOTA_BYTES;
     }

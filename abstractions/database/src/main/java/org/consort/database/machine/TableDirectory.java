@@ -10,8 +10,8 @@ import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables. Entries look up their table by the bytes of its name, without converting them to a string; other threads
- * use the string.
+ * The tables of the database, by name. Code that applies log entries looks up a table by the bytes of its name, which
+ * avoids creating a string. Other threads look up tables by string.
  */
 final class TableDirectory {
 
@@ -20,7 +20,7 @@ final class TableDirectory {
     private @Nullable Table[] slots = new Table[16];
     private final Map<String, Table> byName = new ConcurrentSkipListMap<>();
 
-    /** FNV-1a (Fowler, Noll, Vo 1991). */
+    /** Returns the FNV-1a hash of a name (Fowler, Noll, Vo 1991). */
     static int hash(byte[] name) {
         int hash = 0x811c9dc5;
         for (byte each : name) {
@@ -30,9 +30,9 @@ final class TableDirectory {
     }
 
     /**
-     * The table of this name. Group's thread.
+     * Returns the table with this name. Must be called on the group's thread.
      *
-     * @throws DeclinedException if there is none
+     * @throws DeclinedException if there is no such table
      */
     Table find(byte[] name) {
         Table found = lookUp(name);
@@ -42,7 +42,10 @@ final class TableDirectory {
         return found;
     }
 
-    /** The same, on any thread. */
+    /**
+     * Returns the table with this name, or throws a {@code DeclinedException} if there is none. May be called on any
+     * thread.
+     */
     Table find(String name) {
         Table found = get(name);
         if (found == null) {
@@ -56,7 +59,7 @@ final class TableDirectory {
         return slots[slotOf(name)];
     }
 
-    /** The slot that has the table of this name, or the empty slot where that table belongs. */
+    /** Returns the slot that holds the table with this name, or the empty slot where such a table would be inserted. */
     private int slotOf(byte[] name) {
         int mask = slots.length - 1;
         int hash = hash(name);
@@ -68,18 +71,24 @@ final class TableDirectory {
         }
     }
 
-    /** The table of this name; null if there is none. Any thread. */
+    /** Returns the table with this name, or null if there is none. May be called on any thread. */
     @Nullable
     Table get(String name) {
         return byName.get(name);
     }
 
-    /** All tables, by name. Any thread; other threads than the group's may miss a concurrent change. */
+    /**
+     * Returns all tables, sorted by name. May be called on any thread, but a thread other than the group's may miss a
+     * concurrent change.
+     */
     Collection<Table> tables() {
         return byName.values();
     }
 
-    /** A missing table is the normal case at the first write to a map, so the message must be cheap. */
+    /**
+     * Returns the exception for a missing table. Its message must be cheap to build, because the first write to a map
+     * normally finds no table.
+     */
     DeclinedException missing(String name) {
         return new DeclinedException(
                 DatabaseError.NO_SUCH_TABLE, "there is no table '" + name + "': check the name, or create it first");
@@ -99,7 +108,7 @@ final class TableDirectory {
         byName.remove(table.name);
         int slot = slotOf(table.nameBytes);
         slots[slot] = null;
-        // A search stops at an empty slot, so the tables behind this slot have to be inserted again.
+        // Linear probing stops at an empty slot, so the tables that follow the emptied slot have to be inserted again.
         while (true) {
             slot = slot + 1 & slots.length - 1;
             Table following = slots[slot];

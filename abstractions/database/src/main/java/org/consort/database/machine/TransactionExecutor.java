@@ -26,7 +26,8 @@ import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes the steps of one transaction outside the store, and writes the results to the store if all steps succeed.
+ * Executes the steps of one transaction. It stages the writes outside the store, and applies them to the store only if
+ * all steps succeed.
  */
 final class TransactionExecutor {
 
@@ -38,8 +39,8 @@ final class TransactionExecutor {
     private final NavigableMap<RowKey, Staged> staged = new TreeMap<>();
 
     /**
-     * The stored rows that deletions of ranges remove, sorted. None is in {@link #staged}, which would take too much
-     * time and memory for millions.
+     * The stored rows that the transaction's range deletions remove, sorted. They are kept out of {@link #staged},
+     * which would take too much time and memory for millions of rows.
      */
     private final List<RowVersion> deleted = new ArrayList<>();
 
@@ -65,7 +66,7 @@ final class TransactionExecutor {
      * A write that is not stored yet.
      *
      * @param stored the row's versions, if there are any
-     * @param row the new version, which the store does not know; null if the row is deleted
+     * @param row the new version, which is not in the store yet; null if the row is deleted
      */
     private record Staged(
             @Nullable RowVersions stored, @Nullable RowVersion row) {
@@ -80,7 +81,7 @@ final class TransactionExecutor {
         }
     }
 
-    /** The first rows of a range, and the number of all. */
+    /** The result of reading a key range: its first rows, and the total number of rows in the range. */
     record Range(List<RowVersion> rows, long count) {}
 
     /** The results of the steps; see {@link org.consort.database.CommitResult}. */
@@ -98,8 +99,9 @@ final class TransactionExecutor {
     /**
      * Executes all steps.
      *
-     * @param yields whether it conflicts if another transaction has the turn for a row that it writes
-     * @throws DeclinedException if one fails; then nothing has changed
+     * @param yields whether this transaction fails with a conflict if another transaction has the turn for a row that
+     *     it writes
+     * @throws DeclinedException if a step fails; the store is then unchanged
      */
     Results run(ByteReader in, boolean yields) {
         steps(in, 0);
@@ -244,7 +246,10 @@ final class TransactionExecutor {
         results.ranges().add(new Range(List.of(), range.count()));
     }
 
-    /** The index in {@link #deleted}, or the complement of the index at which the row would be. */
+    /**
+     * Returns the row's index in {@link #deleted}. If the row is absent, returns the bitwise complement of its
+     * insertion point.
+     */
     private int findDeleted(RowKey rowKey) {
         return deleted.isEmpty() ? -1 : Collections.binarySearch(ComputedList.map(deleted, RowKey::of), rowKey);
     }
@@ -354,7 +359,7 @@ final class TransactionExecutor {
         }
     }
 
-    /** The rows of a range after the previous steps. */
+    /** Returns the rows of a key range, including the effects of the transaction's previous steps. */
     private Range current(Table table, byte[] from, Optional<byte[]> to, int limit) {
         Iterable<RowVersions> untouched = () -> table.rows(from, to).values().stream()
                 .filter(versions -> !staged.containsKey(new RowKey(table, versions.key)))
@@ -375,7 +380,10 @@ final class TransactionExecutor {
     }
 
     /**
-     * @param revision {@code Long.MAX_VALUE} for the current rows, without the ranges that previous steps have deleted
+     * Returns the stored rows of a key range at a revision.
+     *
+     * @param revision the revision to read, or {@code Long.MAX_VALUE} for the current rows without those that previous
+     *     range deletions have removed
      */
     private Range stored(Iterable<RowVersions> range, long revision, int limit) {
         List<RowVersion> rows = new ArrayList<>();
@@ -404,7 +412,7 @@ final class TransactionExecutor {
         replace(rowKey, new Staged(stored, RowVersion.put(versions, draft)));
     }
 
-    /** The row after the previous steps; null if it does not exist. */
+    /** Returns the row as the transaction's previous steps have left it, or null if it does not exist. */
     private @Nullable RowVersion row(RowKey rowKey) {
         Staged write = staged.get(rowKey);
         if (write != null) {
@@ -421,12 +429,15 @@ final class TransactionExecutor {
         }
     }
 
-    /** Such a turn may stand for many single rows. It must not stop the writers of all others. */
+    /**
+     * Returns true if the scope covers the whole table. Such a turn may merely stand in for many single rows, so it
+     * must not block writes to all other rows.
+     */
     private static boolean isWholeTable(LockScope scope) {
         return scope.from().length == 0 && scope.to().isEmpty();
     }
 
-    /** The writes are sorted by table. */
+    /** Checks the quota of each table that is written. Relies on the staged writes being sorted by table. */
     private void checkQuotas() {
         Table table = null;
         long more = 0;
@@ -453,7 +464,10 @@ final class TransactionExecutor {
         table.checkQuota(more);
     }
 
-    /** Only a transaction that writes to a single table can use that table's reserve. */
+    /**
+     * Checks that the writes fit into the database's memory limit. Only a transaction that writes to a single table can
+     * use that table's reserve.
+     */
     private void checkRoom() {
         long growth = 0;
         for (Staged write : staged.values()) {
@@ -473,8 +487,9 @@ final class TransactionExecutor {
     }
 
     /**
-     * One entry deletes all rows of a lease, so their number is limited. A transaction can exceed the limit once, by
-     * its steps.
+     * Checks the limit on the number of rows per lease, which exists because a single log entry deletes all rows of a
+     * lease. The check ignores the rows that this transaction adds, so one transaction can exceed the limit by up to
+     * its number of steps.
      */
     private void checkLeases() {
         for (Staged write : staged.values()) {
@@ -490,7 +505,10 @@ final class TransactionExecutor {
         }
     }
 
-    /** The order is that of a snapshot, so that all members have the same history. */
+    /**
+     * Applies the writes to the store in the order in which a snapshot lists rows, so that members that restored a
+     * snapshot have the same history as all others.
+     */
     private void writeInOrder() {
         int next = 0;
         for (Map.Entry<RowKey, Staged> write : staged.entrySet()) {

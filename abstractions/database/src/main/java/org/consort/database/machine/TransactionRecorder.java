@@ -20,8 +20,8 @@ import org.consort.database.TransactionContext;
 import org.consort.models.Names;
 
 /**
- * Records what the body of a transaction reads and writes. Without locks, the commit checks that what was read has not
- * changed.
+ * Records what the body of a transaction reads and writes. Without locks, the commit checks that the rows that were
+ * read have not changed.
  */
 final class TransactionRecorder implements TransactionContext {
 
@@ -63,7 +63,7 @@ final class TransactionRecorder implements TransactionContext {
         SnapshotReads.checkLimit(limit);
         check(table, range, false);
         TreeMap<Key, Optional<Row>> own = writtenIn(table);
-        // Read as many more rows as this transaction's own deletions may hide.
+        // Read extra rows beyond the limit, because this transaction's own deletions may hide some of the stored rows.
         int most = (int) Math.min(Integer.MAX_VALUE, (long) limit + own.size());
         List<Row> there = reading.scan(table, range, most);
         TreeMap<Key, Row> all = new TreeMap<>();
@@ -75,7 +75,7 @@ final class TransactionRecorder implements TransactionContext {
             }
         });
         List<Row> rows = all.values().stream().limit(limit).toList();
-        // What comes after the last row of a full result does not matter.
+        // If the result reached the limit, keys after its last row cannot affect it, so leave them out of the read set.
         KeyRange read =
                 rows.size() < limit ? range : upTo(range, rows.get(limit - 1).key());
         readRanges.computeIfAbsent(table, t -> new ArrayList<>()).add(read);
@@ -86,7 +86,10 @@ final class TransactionRecorder implements TransactionContext {
         return new KeyRange(range.from(), KeyRange.only(last).to());
     }
 
-    /** The read and write sets, in which other transactions may conflict with this one. */
+    /**
+     * Returns the read and write sets as exclusive lock scopes. These are the keys on which other transactions may
+     * conflict with this transaction.
+     */
     List<LockRequest.Scope> touched() {
         List<LockRequest.Scope> all = new ArrayList<>();
         readRanges.forEach((table, ranges) -> ranges.forEach(range -> all.add(exclusive(table, range))));
@@ -127,12 +130,15 @@ final class TransactionRecorder implements TransactionContext {
         writtenIn(table).put(key, Optional.empty());
     }
 
-    /** Adds the writes to the commit. Without locks, adds conditions for what was read before them. */
+    /**
+     * Adds the recorded writes to the commit. If the transaction holds no locks, first adds conditions that the rows it
+     * read are unchanged.
+     */
     void complete() {
         addTo(commit);
     }
 
-    /** The same for another commit. */
+    /** Adds the recorded writes, and any conditions on the rows that were read, to the given transaction builder. */
     void addTo(Transaction.Builder to) {
         boolean writes = written.values().stream().anyMatch(rows -> !rows.isEmpty());
         if (!writes) {

@@ -10,7 +10,7 @@ import org.consort.database.machine.HistoryReader.Place;
 import org.consort.internal.IntervalTree;
 import org.consort.spi.model.WatchCursor;
 
-/** One registration. Callback thread, except for {@link #close}. */
+/** One registered watch and its listener. All methods except {@link #close} run on the callback thread. */
 final class Watcher {
 
     private final Watch watch;
@@ -36,26 +36,26 @@ final class Watcher {
         return watch;
     }
 
-    /** Enters a reader's index, and leaves that of the previous one. */
+    /** Adds this watcher to a history reader's index, and removes it from the index of its previous reader. */
     void follow(IntervalTree<Place, Watcher> index, AtomicLong position) {
         place.close();
         place = index.add(from, to, this);
         WatchCursor.of(watch).follow(position);
     }
 
-    /** Any thread. */
+    /** Closes the watcher. May be called on any thread. */
     void close() {
         closed = true;
         registry.serving().ifPresent(machine -> machine.context().callback(this::leave));
     }
 
-    /** The watch keeps its position. */
+    /** Removes this watcher from its reader's index. The watch keeps the revision that it has reached. */
     private void leave() {
         place.close();
         WatchCursor.of(watch).follow(new AtomicLong(watch.notifiedRevision()));
     }
 
-    /** Reports a write. */
+    /** Notifies the listener of the events of a write that fall into the watch's key range. */
     void changed(long revision, HistoryReader.Events events) {
         if (isOpen() && watch.notifiedRevision() < revision) {
             List<RowEvent> own = events.between(from, to);
@@ -64,7 +64,10 @@ final class Watcher {
         }
     }
 
-    /** Its table was dropped, or the group has lost writes. That changes rows without events. */
+    /**
+     * Notifies the listener that rows have changed without events, because the table was dropped or the group has lost
+     * writes. The listener receives this as a compaction.
+     */
     void dropped(long revision) {
         long after = watch.notifiedRevision();
         if (isOpen() && after < revision) {
@@ -73,7 +76,10 @@ final class Watcher {
         }
     }
 
-    /** Continues at another position, and reports that if the watch begins before this revision. */
+    /**
+     * Moves the watch to another position. Reports a compaction to the listener if the watch had not yet reached the
+     * revision {@code begin}.
+     */
     void skip(AtomicLong position, long begin) {
         if (isOpen()) {
             long after = watch.notifiedRevision();
@@ -94,7 +100,10 @@ final class Watcher {
         return !closed;
     }
 
-    /** An exception, which the host reports, keeps no event from this listener or from others. */
+    /**
+     * Calls the listener. An exception is rethrown in a separate callback for the host to report, so that neither this
+     * listener nor any other misses an event.
+     */
     private void call(Runnable notification) {
         try {
             notification.run();

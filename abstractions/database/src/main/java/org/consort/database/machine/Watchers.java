@@ -21,19 +21,19 @@ import org.consort.spi.model.WatchCursor;
 
 /**
  * Notifies listeners of the events in the history, on the callback thread. Watches that are up to date share one
- * reader. Those that begin at an earlier revision share another one until they have caught up.
+ * history reader. Watches that begin at an earlier revision share a second reader until they have caught up.
  */
 final class Watchers {
 
     /**
-     * A state that was adopted from another timeline of the group: the writes before it may differ, regardless of its
-     * revision.
+     * The value of {@code adopted} for a state that was adopted from another timeline of the group. The writes that led
+     * to such a state may differ from those already reported, whatever its revision.
      */
     private static final long OTHER_TIMELINE = -1;
 
     private final LocalRegistry registry;
     private final Map<Watch, Watcher> all = new ConcurrentHashMap<>();
-    /** Those that no reader has yet. */
+    /** The new watchers that have not been assigned to a history reader yet. */
     private final Queue<Watcher> added = new ConcurrentLinkedQueue<>();
 
     /** Callers that wait until the watches have caught up. */
@@ -43,10 +43,13 @@ final class Watchers {
     /** The earliest revision of a state that was adopted since the last callback, or {@link #OTHER_TIMELINE}. */
     private final AtomicLong adopted = new AtomicLong(Long.MAX_VALUE);
 
-    /** See {@link org.consort.View#timeline}. 0 before the first view. */
+    /** The timeline of the current view (see {@link org.consort.View#timeline}), or 0 before the first view. */
     private volatile long timeline;
 
-    /** Writes up to this revision may not be those that watches were notified of. Callback thread. */
+    /**
+     * The revision at which this member last adopted a state from another timeline. The writes up to this revision may
+     * differ from the writes that watches were notified of. Accessed only on the callback thread.
+     */
     private long begin;
 
     /** The revision up to which the watches that are up to date have read. */
@@ -81,7 +84,7 @@ final class Watchers {
         return all.size();
     }
 
-    /** The watches that are up to date need no write up to this revision. */
+    /** Returns the revision up to which the up-to-date watches have read, so that they no longer need those writes. */
     long readUpTo() {
         return all.isEmpty() ? Long.MAX_VALUE : readUpTo;
     }
@@ -106,7 +109,10 @@ final class Watchers {
         return Stream.generate(waiting::poll).takeWhile(Objects::nonNull).toList();
     }
 
-    /** Something was written. Costs nothing if nobody watches. */
+    /**
+     * Schedules a callback that reads the new writes, unless one is already scheduled. Does nothing if there are no
+     * watches and no waiting callers.
+     */
     void wake(DatabaseStateMachine machine) {
         if ((!all.isEmpty() || !waiting.isEmpty())
                 && registry.isVisible(machine)
@@ -116,7 +122,7 @@ final class Watchers {
         }
     }
 
-    /** A state machine starts to serve, with its initial state, in a view of this timeline. */
+    /** Called when a state machine starts to serve, with its initial state, in a view of the given timeline. */
     void begin(DatabaseStateMachine machine, long inTimeline) {
         long revision = machine.state().store().revision();
         added.forEach(watcher -> WatchCursor.of(watcher.watch()).startAt(revision));
@@ -125,14 +131,15 @@ final class Watchers {
         wake(machine);
     }
 
-    /** The state machine continues in a view of this timeline. */
+    /** Records that the serving state machine has entered a view of the given timeline. */
     void follow(long inTimeline) {
         timeline = inTimeline;
     }
 
     private void read() {
         awake.set(false);
-        // Before the revision is read, so that it is not older than these calls.
+        // Take the waiting callers before reading the revision, so that the revision that they receive is not older
+        // than their calls.
         List<CompletableFuture<Outcome<Long>>> callers = takeWaiting();
         DatabaseStateMachine machine = registry.serving().orElseThrow();
         DatabaseState state = machine.state();
@@ -149,7 +156,7 @@ final class Watchers {
         }
     }
 
-    /** Returns false if there is more to read. */
+    /** Reads one batch of writes for the watches. Returns false if there is more to read. */
     private boolean read(RowStore store) {
         long revision = store.revision();
         long earliest = adopted.getAndSet(Long.MAX_VALUE);
@@ -173,7 +180,10 @@ final class Watchers {
         return isAtEnd && added.isEmpty();
     }
 
-    /** Gives a watch to a reader. If it begins before both, it has to wait until the late ones have caught up. */
+    /**
+     * Assigns a new watch to a history reader. If the watch begins before the positions of both readers, it stays
+     * queued until the late watches have caught up.
+     */
     private void admit(Watcher watcher, WriteHistory history, long revision) {
         WatchCursor.of(watcher.watch()).startAt(revision);
         if (watcher.watch().notifiedRevision() < begin) {

@@ -15,16 +15,17 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last writes, in order. Watches read them, and they keep earlier revisions readable. Every member keeps the same
- * writes. An overwritten version is dropped when the write that replaced it leaves the history, or later, if a
- * {@link Pin} of this member shows it, when the pin is removed. So a pin costs at most one additional version of each
- * row, however often the row is written in the meantime.
+ * The most recent writes, in order. Watches read them, and they keep earlier revisions readable. Every member keeps the
+ * same writes. An overwritten version is dropped when the write that replaced it leaves the history. If the version is
+ * visible to a {@link Pin} of this member, it is dropped later, when the pin is removed. A pin therefore costs at most
+ * one additional version of each row, however often the row is written in the meantime.
  *
- * <p>After a compaction, this member keeps the writes that its watches have not read yet. They are the first to be
- * dropped when the history is full, so they have no effect on the floor.
+ * <p>After a compaction, this member keeps the writes that its watches have not read yet. These writes are the first to
+ * be dropped when the history is full, so they have no effect on the <em>floor</em>, which is the oldest readable
+ * revision.
  *
- * <p>The group's thread writes, any thread reads. Each slot has the first version that an entry wrote; the others are
- * its siblings.
+ * <p>Only the group's thread writes, but any thread may read. Each slot holds the first version that an entry wrote,
+ * and the entry's other versions are linked to it as siblings.
  */
 final class WriteHistory {
 
@@ -37,7 +38,7 @@ final class WriteHistory {
         private final long from;
         private final long revision;
         private final LongConsumer kept;
-        /** The unused tables that it shows, and whose drop has left the history. By name. */
+        /** The unused tables that are visible to this pin but whose drop is no longer in the history, by name. */
         private final Map<String, Table> tables = new ConcurrentHashMap<>();
 
         private Pin(long from, long revision, LongConsumer kept) {
@@ -59,7 +60,10 @@ final class WriteHistory {
             return tables.get(name);
         }
 
-        /** Whether it shows a version that was written at one revision and overwritten at another. */
+        /**
+         * Returns true if a version that was written and overwritten at the given revisions is visible at one of the
+         * pinned revisions.
+         */
         boolean shows(long written, long overwritten) {
             return from < overwritten && written <= revision;
         }
@@ -69,13 +73,13 @@ final class WriteHistory {
     private static final int FIRST_SLOTS = 64;
 
     /**
-     * Its length is a power of two, and grows up to {@link Limits#HISTORY_COMMITS}. A reader has to read {@link #next}
-     * first.
+     * The ring buffer of writes. Its length is a power of two, and grows up to {@link Limits#HISTORY_COMMITS}. A reader
+     * must read {@link #next} before it reads this field.
      */
     private volatile AtomicReferenceArray<@Nullable RowVersion> ring = new AtomicReferenceArray<>(FIRST_SLOTS);
     /**
-     * The size of each slot's writes. They are old when they are dropped, so counting them again would load all of them
-     * from memory.
+     * The size of each slot's writes. It is stored because the writes are no longer in the CPU cache when they are
+     * dropped, so recomputing the size would be slow.
      */
     private int[] commitBytes = new int[FIRST_SLOTS];
     /** The size of the rows that each slot's writes have overwritten or deleted. */
@@ -88,7 +92,10 @@ final class WriteHistory {
      */
     private final Map<RowVersions, RowVersion> retained = new LinkedHashMap<>();
 
-    /** The revisions between each key and its value, both excluded, were skipped when a timeline began. */
+    /**
+     * The gaps in the revisions that arose when a new timeline began. The revisions between each key and its value,
+     * both exclusive, were skipped.
+     */
     private final NavigableMap<Long, Long> skipped = new ConcurrentSkipListMap<>();
 
     private volatile long first;
@@ -106,24 +113,27 @@ final class WriteHistory {
         this.lastDropped = floor;
     }
 
-    /** The oldest revision that can be read: the history has all writes after it. */
+    /** Returns the oldest revision that can be read. The history contains all writes after it. */
     long floor() {
         return floor;
     }
 
-    /** No write lies between this revision and the floor, so a watch can begin after it. */
+    /**
+     * Returns the revision of the last compacted write. There is no write between that revision and the floor, so a
+     * watch can begin after it.
+     */
     long lastCompacted() {
         return lastCompacted;
     }
 
-    /** This member has all writes after this revision. */
+    /** Returns the revision of the last write that was dropped. This member still has all later writes. */
     long lastDropped() {
         return lastDropped;
     }
 
     /**
-     * Notes that no revision lies between these two. Up to 1, revisions stand for the empty database of any group.
-     * Group's thread.
+     * Records that the revisions between {@code last} and {@code following} were skipped. Revisions up to 1 never count
+     * as skipped, because they denote the empty database of any group. Must be called on the group's thread.
      */
     void skip(long last, long following) {
         if (following > Math.max(1, last) + 1) {
@@ -136,14 +146,15 @@ final class WriteHistory {
     }
 
     /**
-     * Whether a revision can only come from another timeline. Its reader may have seen writes that this history lacks.
+     * Returns true if the revision lies in a skipped range, and so can only come from another timeline. A caller that
+     * read at that revision may have seen writes that this history lacks.
      */
     boolean isForeign(long revision) {
         Map.Entry<Long, Long> gap = skipped.lowerEntry(revision);
         return gap != null && revision < gap.getValue();
     }
 
-    /** How many writes are kept. */
+    /** Returns the number of writes in the history. */
     long size() {
         return next - first;
     }
@@ -153,7 +164,7 @@ final class WriteHistory {
         return retained.size();
     }
 
-    /** Adds what an entry wrote. Group's thread. */
+    /** Appends the writes of one log entry. Must be called on the group's thread. */
     void add(RowVersion commit) {
         if (next - first >= Limits.HISTORY_COMMITS) {
             dropFirst();
@@ -182,7 +193,7 @@ final class WriteHistory {
         ring = larger;
     }
 
-    /** Group's thread. */
+    /** Returns the slot of the ring buffer for a position in the history. Must be called on the group's thread. */
     private int slotOf(long at) {
         return (int) at & commitBytes.length - 1;
     }
@@ -206,7 +217,10 @@ final class WriteHistory {
         replacedBytes += commitReplacedBytes[slot];
     }
 
-    /** The memory of the overwritten and deleted rows that it keeps. Group's thread. */
+    /**
+     * Returns the memory taken by the overwritten and deleted rows that the history keeps. Must be called on the
+     * group's thread.
+     */
     long replacedBytes() {
         return replacedBytes;
     }
@@ -215,21 +229,25 @@ final class WriteHistory {
         return limitBytes;
     }
 
-    /** Changes how much memory the writes may take. Group's thread. */
+    /** Changes how much memory the writes may take. Must be called on the group's thread. */
     void limit(long maxBytes) {
         limitBytes = maxBytes;
         trim();
     }
 
     private void trim() {
-        // Without the first one, so that a huge write does not evict itself before the watches have read it.
+        // The oldest write does not count against the limit, so that a huge write is not evicted before the watches
+        // have read it.
         while (bytes - commitBytes[slotOf(first)] > limitBytes) {
             dropFirst();
         }
         forgetRetained(PRUNE_BATCH_SIZE);
     }
 
-    /** Raises the floor. {@link #release} drops the writes. Group's thread. */
+    /**
+     * Raises the oldest readable revision to {@code revision}. The compacted writes stay until {@link #release} drops
+     * them. Must be called on the group's thread.
+     */
     void compact(long revision) {
         long kept = indexAfter(revision, next);
         if (kept > first) {
@@ -239,17 +257,21 @@ final class WriteHistory {
         forgetRetained(PRUNE_BATCH_SIZE);
     }
 
-    /** Drops the compacted writes up to a revision, which the watches have read. Group's thread. */
+    /**
+     * Drops the compacted writes up to the revision {@code read}, which the watches have already read. Must be called
+     * on the group's thread.
+     */
     void release(long read) {
         while (lastDropped < lastCompacted && slot(first).revision <= read) {
             dropFirst();
         }
     }
 
-    /** The rows of a table that the history refers to, in the order of their keys. Group's thread. */
+    /** Returns the rows of a table that the history refers to, sorted by key. Must be called on the group's thread. */
     List<RowVersions> rowsOf(Table table) {
         if (table.rowCount() < size()) {
-            // Dropping a small table must not read the writes to all other tables.
+            // Scan the table instead of the history, so that dropping a small table does not read the writes to all
+            // other tables.
             return table.rows().values().stream()
                     .filter(versions -> isWrittenAfter(versions, lastDropped))
                     .toList();
@@ -266,10 +288,11 @@ final class WriteHistory {
     }
 
     /**
-     * Finds a row of a range that was written after a revision, which must not be below the floor. Reads the range and
-     * the later writes in turn, because either one has the answer, and either one can be long. Group's thread.
+     * Finds a row in a key range that was written after a revision, which must not be below the floor. Scans the range
+     * and the later writes alternately, because either scan alone yields the answer and either can be long. Must be
+     * called on the group's thread.
      *
-     * @param onWrite runs for each write that is read, equally often at all members
+     * @param onWrite runs for each write that is read, the same number of times at all members
      */
     Optional<RowVersions> anyWrittenAfter(
             long revision, Table table, byte[] from, Optional<byte[]> to, Runnable onWrite) {
@@ -295,7 +318,10 @@ final class WriteHistory {
         return Optional.empty();
     }
 
-    /** Skips the deleted rows that only the pins or watches of this member keep. Null at the end. */
+    /**
+     * Returns the next row that all members have, or null at the end. Skips the deleted rows that only this member
+     * keeps for its pins or watches.
+     */
     private @Nullable RowVersions nextAtAllMembers(Iterator<RowVersions> rows) {
         while (rows.hasNext()) {
             RowVersions row = rows.next();
@@ -314,7 +340,7 @@ final class WriteHistory {
     /**
      * Keeps a revision readable until {@link #unpin}.
      *
-     * @return null if it can't be read any more
+     * @return the pin, or null if the revision can no longer be read
      */
     @Nullable
     Pin pin(long revision) {
@@ -322,16 +348,16 @@ final class WriteHistory {
     }
 
     /**
-     * The same for a range of revisions.
+     * Keeps a range of revisions readable until it is unpinned. Returns null if {@code from} can no longer be read.
      *
-     * @param kept gets the size of each version that would have been dropped without the pin, on the group's thread
+     * @param kept receives the size of each version that would have been dropped without the pin, on the group's thread
      */
     @Nullable
     Pin pin(long from, long revision, LongConsumer kept) {
         Pin pin = new Pin(from, revision, kept);
         pins.add(pin);
-        // The group's thread raises the floor first and then looks for pins, so one of the two threads sees what the
-        // other did.
+        // Check the floor after adding the pin. The group's thread raises the floor before it looks for pins, so at
+        // least one of the two threads sees the other's change.
         if (floor > from) {
             pins.remove(pin);
             return null;
@@ -339,7 +365,10 @@ final class WriteHistory {
         return pin;
     }
 
-    /** A snapshot keeps all rows of a table that is dropped while it is open. Group's thread. */
+    /**
+     * Charges the memory of a table that is being dropped to the open pins, because a snapshot keeps all rows of such a
+     * table. Must be called on the group's thread.
+     */
     void dropping(Table table) {
         for (Pin pin : pins) {
             if (table.created <= pin.revision()) {
@@ -348,7 +377,10 @@ final class WriteHistory {
         }
     }
 
-    /** Leaves a dropped table to the pins that show it, after the floor has passed its drop. Group's thread. */
+    /**
+     * Hands a dropped table over to the pins that can still read it, once the drop is no longer in the history. Must be
+     * called on the group's thread.
+     */
     void leaveToPins(Table table) {
         for (Pin pin : pins) {
             if (table.isReadableAt(pin.revision())) {
@@ -362,9 +394,9 @@ final class WriteHistory {
     }
 
     /**
-     * The first write after a revision; null if there is none. The result is reliable only if {@link #lastDropped} is
-     * not greater than the given revision after the call. Its siblings are reliable only while that is less than its
-     * own revision.
+     * Returns the first write after a revision, or null if there is none. The caller must check {@link #lastDropped}
+     * afterwards: the result is valid only if that value is not greater than the given revision. The result's siblings
+     * are valid only while that value is less than the result's own revision.
      */
     @Nullable
     RowVersion after(long revision) {
@@ -432,7 +464,8 @@ final class WriteHistory {
             prune(version);
             retained.remove(version.versions);
             if (version.previous == null && !isPinned(version.revision, version.revision)) {
-                // Otherwise a pin would keep every key and every table that comes and goes after it.
+                // No pin needs this row, so forget it now. Otherwise a pin would retain every key and table that is
+                // created and deleted after its revision.
                 forget(version);
             } else {
                 retained.put(version.versions, version);
@@ -440,7 +473,7 @@ final class WriteHistory {
         }
     }
 
-    /** Removes the earlier versions that no pin shows. */
+    /** Unlinks the earlier versions of a row that are not visible to any pin. */
     private void prune(RowVersion newest) {
         RowVersion version = newest;
         RowVersion before = version.previous;
@@ -464,10 +497,11 @@ final class WriteHistory {
     }
 
     /**
-     * Drops some of the versions that no pin shows any more. Not all at once, because a snapshot may leave a hundred
-     * thousand rows behind, and the group waits for this.
+     * Drops some of the retained versions that are no longer visible to any pin. The work is done in batches, because a
+     * closed snapshot may leave a hundred thousand rows behind and the group waits while this runs.
      *
-     * @param atMost has to be greater than the number that is added at a time, or they accumulate
+     * @param atMost the batch size; it must exceed the number of versions that are retained between two calls, or they
+     *     accumulate
      */
     private void forgetRetained(int atMost) {
         if (retained.isEmpty()) {
@@ -485,7 +519,10 @@ final class WriteHistory {
         }
     }
 
-    /** Drops the versions before this one. Readers of its revision, or of a later one, never reach them. */
+    /**
+     * Drops all versions that are older than the given version. Readers at its revision or a later revision never reach
+     * them.
+     */
     private static void forget(RowVersion version) {
         version.previous = null;
         if (!version.isRow() && version.versions.head == version) {

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Invalid input fails at once, with a message that says what to do, or is refused and changes nothing. */
+/**
+ * Tests that invalid input either throws immediately, with a message that explains how to fix it, or is rejected
+ * without changing the database.
+ */
 class BadInputTest {
 
     private static final Key KEY = Key.of("k");

@@ -33,7 +33,7 @@ import org.consort.database.Transaction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Branches, scans, and the metadata of rows. */
+/** Tests conditional branches and scans in transactions, and the metadata of rows. */
 class BranchesTest {
 
     private static final String T = "t";
@@ -224,7 +224,8 @@ class BranchesTest {
         IntStream.rangeClosed(0, 1024).forEach(i -> scans.scan(T, KeyRange.all(), 0));
 
         assertRejected(DatabaseError.LIMIT, scans);
-        // A member keeps the rows for its snapshot, but must decide as the others do.
+        // This member keeps the deleted rows for its open snapshot, but it must accept the transaction just as the
+        // other members do.
         try (DatabaseSnapshot held = database.snapshotAt(database.revision() - 1)) {
             cluster.settled(database.compact(database.revision()));
             assertEquals(1025, run(scans).ranges().size());

@@ -8,10 +8,13 @@ import org.consort.database.Database;
 import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
 
-/** Members with a database. Their states are compared after each entry. A tick is a tenth of a second. */
+/**
+ * A test cluster whose members each run a database. The members' states are compared after each log entry. One tick is
+ * 100 ms.
+ */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
-    /** How much memory rows may take at each member. */
+    /** The heap limit for rows at each member. */
     static final long HEAP_BYTES = 16L << 20;
 
     Cluster(int members) {
@@ -38,7 +41,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         assertSameState(Node::save);
     }
 
-    /** One member. */
+    /** One member of the cluster, with its database. */
     final class Node extends ClusterNode<DatabaseStateMachine> {
 
         Node(Member member) {

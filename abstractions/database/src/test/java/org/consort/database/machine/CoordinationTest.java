@@ -31,7 +31,10 @@ import org.consort.internal.Utf8;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the distributed objects need of the database. The cluster compares the members' states after each entry. */
+/**
+ * Tests the database features that the distributed objects (locks, queues, leader elections) rely on. The cluster
+ * compares the members' states after each log entry.
+ */
 class CoordinationTest {
 
     private static final Key K = Key.of("k");

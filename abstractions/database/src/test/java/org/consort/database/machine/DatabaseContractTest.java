@@ -55,7 +55,7 @@ class DatabaseContractTest extends HandoverContract {
         String table = "t" + random.between(1, 2);
         Key key = Key.of("k" + random.below(12));
         byte[] value = ("v" + random.any()).getBytes(java.nio.charset.StandardCharsets.UTF_8);
-        // Locks that contract entries ask for have these as their numbers.
+        // The lock requests in these generated entries get lock numbers in this range.
         LockHandle grant = new LockHandle(random.between(2, 60), new Receipt(1, random.between(2, 60)));
         LockHold.Purpose purpose = LockHold.Purpose.of(random.below(4));
         return switch (random.below(30)) {

@@ -18,7 +18,10 @@ import org.consort.database.LockRequest;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Transactions that are slow, wait for long, or are cancelled. A body advances the cluster itself to let time pass. */
+/**
+ * Tests interactive transactions that are slow, wait for a long time, or are cancelled. To simulate the passing of
+ * time, the transaction body itself advances the cluster's clock.
+ */
 class InteractiveTransactionsTest {
 
     private static final Key X = Key.of("x");
@@ -123,7 +126,7 @@ class InteractiveTransactionsTest {
         assertEquals(2, a.get("t", X).orElseThrow().value().remaining());
     }
 
-    /** Kotlin and Scala can throw one. */
+    /** Kotlin and Scala code can throw a plain {@code Throwable}. */
     @Test
     void a_body_that_throws_a_plain_throwable_is_aborted_and_unlocks() {
         var failing = Outcome.of(a.transact(LOCK, session -> throwUnchecked(new Throwable("planted"))));

@@ -23,7 +23,7 @@ import org.consort.database.WatchListener;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Leases that rows share. The cluster compares the members' states after each entry. */
+/** Tests leases that several rows are attached to. The cluster compares the members' states after each log entry. */
 class LeasesTest {
 
     private static final String T = "t";
@@ -35,7 +35,7 @@ class LeasesTest {
     private final Cluster cluster = new Cluster(2);
     private final Database database = cluster.at(0);
 
-    /** One element for each revision. */
+    /** The watch events received so far, with one element per revision. */
     private final List<String> changes = new ArrayList<>();
 
     private long lease;
@@ -74,7 +74,8 @@ class LeasesTest {
     void next_tick_is_scheduled_before_the_previous_tick_is_ordered() {
         cluster.nodes.get(0).fireTimers();
 
-        // Before the tick is ordered, the timer for the next one runs, and so does the one that repeats this one.
+        // Two timers are already running before this tick is ordered: one for the next tick, and one that retries this
+        // tick.
         assertEquals(2, cluster.nodes.get(0).takeAlarms().size());
     }
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Long queues for one lock. Every member does this work on the group's thread, so a slow entry stops the whole group.
+ * Tests the performance of long wait queues for a single lock. Every member processes lock requests on the group's
+ * thread, so one slow log entry would stall the whole group.
  */
 @Timeout(value = 10, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("full")
@@ -78,7 +79,10 @@ class LockQueueTest {
         }
     }
 
-    /** For example, when their member leaves, or when both expire at one tick. */
+    /**
+     * A transaction's turn and a lock end together when their member leaves, for example, or when both expire at the
+     * same tick.
+     */
     @Test
     void turn_and_lock_on_one_row_that_are_released_together_both_go_to_their_waiters() {
         List<LockHold> held = List.of(rows(turn(), 0), rows(first(), 0));

@@ -109,7 +109,7 @@ class LockTableTest {
     @Test
     void write_ordered_after_the_unlock_is_rejected_with_a_stale_token() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
-        // Both are submitted at the same time: the log decides.
+        // The unlock and the write are submitted concurrently, so their order in the log decides the outcome.
         var unlocked = Outcome.of(a.unlock(grant));
         var late = Outcome.of(a.submit(
                 Transaction.builder().put("t", X, new byte[1]).withLock(grant).build()));
@@ -165,12 +165,12 @@ class LockTableTest {
         CompletableFuture<Outcome<LockHandle>> cancelled = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
         cancelled.cancel(false);
-        // This one gives up before its request is in the log.
+        // This caller abandons its request before the request is in the log.
         Outcome.of(b.lock(LockRequest.exclusive("t", X))).completeExceptionally(new TimeoutException());
         cluster.settle();
         assertEquals(1, cluster.settled(c.locks()).size(), "nobody waits");
 
-        // These are granted at the moment at which their callers give up.
+        // The next two requests are granted just as their callers abandon them.
         CompletableFuture<Outcome<LockHandle>> late = Outcome.of(b.lock(LockRequest.exclusive("t", X)));
         cluster.settle();
         var unlocked = Outcome.of(a.unlock(grant));
@@ -190,7 +190,7 @@ class LockTableTest {
         CompletableFuture<LockHandle> supplied = b.lock(LockRequest.exclusive("t", X));
         cluster.settle();
 
-        // As completeOnTimeout does.
+        // Complete the future with a value, as completeOnTimeout does.
         timedOut.complete(null);
         supplied.completeAsync(() -> null, Runnable::run);
         cluster.settle();
@@ -258,7 +258,8 @@ class LockTableTest {
         LockHandle more = lock(a, LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(x));
         LockHandle q = lock(c, LockRequest.exclusive("t", Y));
         LockHandle reader = lock(c, LockRequest.shared("t", X).sameOwnerAs(q));
-        // b waits for X and Y; a goes before b, and waits for c's shared lock on X; c waits for a.
+        // b waits for X and Y. a's upgrade overtakes b and waits for c's shared lock on X. Then c requests a lock that
+        // a holds.
         CompletableFuture<Outcome<LockHandle>> w =
                 Outcome.of(b.lock(LockRequest.exclusive("t", X).and(LockRequest.exclusive("t", Y))));
         CompletableFuture<Outcome<LockHandle>> r =
@@ -356,7 +357,10 @@ class LockTableTest {
         return Seeds.fixed(20);
     }
 
-    /** Requests of all kinds come and go: some are given up, some time out, members leave with theirs. */
+    /**
+     * Submits random lock requests of all kinds. Some are cancelled, some time out, and some belong to members that
+     * crash.
+     */
     @ParameterizedTest
     @MethodSource("seeds")
     void every_waiting_request_is_blocked_by_some_other_request(long seed) {

@@ -12,7 +12,10 @@ import org.consort.database.Transaction;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A row and a lease live for 100 s. The cluster compares the members' states after each entry. */
+/**
+ * Tests how an outage of the whole group affects expiry. Each test starts with a row and a lease that both have a time
+ * to live of 100 s. The cluster compares the members' states after each log entry.
+ */
 class OutageTest {
 
     private static final Duration LIFE = Duration.ofSeconds(100);

@@ -21,8 +21,8 @@ import org.consort.testkit.abstraction.ModelCluster;
 import org.junit.jupiter.api.Test;
 
 /**
- * A small request stays cheap in a large database. The tests measure the processor time of their own thread, which does
- * not depend on the load of the machine. Each limit is many times what the requests need.
+ * Tests that a small request stays cheap in a large database. The tests measure the CPU time of their own thread, which
+ * does not depend on the machine's load. Each limit is many times higher than the time that the requests need.
  */
 class RequestCostTest {
 
@@ -76,7 +76,7 @@ class RequestCostTest {
         assertCheap(() -> repeat(1000, i -> database.drop("empty" + i)));
     }
 
-    /** Returns the revision before the writes. */
+    /** Creates the table and writes 50,000 rows to it. Returns the revision before the writes. */
     private long fillHistory(String table) {
         long before = cluster.settled(database.create(table));
         repeat(50, batch -> {
@@ -106,7 +106,7 @@ class RequestCostTest {
         return Key.of("k" + number);
     }
 
-    /** Unlike {@link Cluster}, it does not save the state after each entry. */
+    /** A cluster with one member. Unlike {@link Cluster}, it does not save the state after each log entry. */
     private static final class SingleMember extends ModelCluster<ClusterNode<DatabaseStateMachine>> {
 
         SingleMember() {

@@ -27,7 +27,7 @@ class RowCacheTest {
         List<RowVersions> rows = createRows(25_000);
         rows.forEach(row -> assertSame(row, cache.find(table, row.key)));
 
-        // From here on, only the cache can find them.
+        // Once the rows are removed from the table, a successful lookup must be a cache hit.
         rows.forEach(table::remove);
 
         long hits =

@@ -192,7 +192,7 @@ class TablesTest {
 
         assertTrue(all.stream().allMatch(one -> one.join().isDone()));
         assertEquals("60", a.get("t", Key.of("n")).orElseThrow().text());
-        // Each has run once or twice.
+        // Each transaction needed at most one retry.
         assertTrue(retries() <= 60, retries() + " retries");
         assertEquals(List.of(), cluster.settled(a.locks()));
         cluster.settled(a.drop("t"));
@@ -213,7 +213,7 @@ class TablesTest {
         var taken = Outcome.of(a.transact(session -> {
             Row first = session.scan("t", KeyRange.all(), 1).get(0);
             session.delete("t", first.key());
-            // Another member appends a row before this is committed.
+            // Another member appends a row before this transaction commits.
             b.put("t", Key.of("job3"), bytes("x"));
             return first.key();
         }));
@@ -373,7 +373,7 @@ class TablesTest {
         int[] runs = {0};
         var first = Outcome.of(a.transact(session -> {
             if (runs[0]++ == 0) {
-                // Between its read and its commit.
+                // Write the row between the transaction's read and its commit.
                 b.put("t", Key.of("n"), bytes("10"));
             }
             int n = Integer.parseInt(session.get("t", Key.of("n")).orElseThrow().text());

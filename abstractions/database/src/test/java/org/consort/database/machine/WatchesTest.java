@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** One member, whose callbacks run when the test wants. */
+/** Tests watches on a single member. The test decides when the member's callbacks run. */
 class WatchesTest {
 
     private final Cluster cluster = new Cluster(1);
@@ -39,18 +39,18 @@ class WatchesTest {
     private Database database = (Database) node.model.api();
     private long index = 10;
 
-    /** What each write has written. */
+    /** The keys that were written at each revision. */
     private final TreeMap<Long, List<Key>> written = new TreeMap<>();
 
     private final List<Checked> open = new ArrayList<>();
     private final List<Checked> closed = new ArrayList<>();
 
-    /** A listener that notices at once if it is not notified of something in its range, or twice. */
+    /** A listener that fails the test as soon as it misses an event in its range or receives an event twice. */
     private final class Checked implements WatchListener {
         final Watch watch;
         long told;
         int calls;
-        /** With each version of the bundle. */
+        /** One registration for each version of the database bundle that this listener was registered with. */
         final List<Registration> registrations = new ArrayList<>();
 
         Checked(Watch watch) {
@@ -106,7 +106,7 @@ class WatchesTest {
         }
     }
 
-    /** Does the same for each write. */
+    /** A listener that runs the same action for every write. */
     private record Reaction(Runnable then) implements WatchListener {
         @Override
         public void changed(long revision, List<RowEvent> events) {
@@ -155,11 +155,11 @@ class WatchesTest {
                     revision, watches.get(calls.length - 1).notifiedRevision(), "told to one that was not touched");
         }
         assertEquals(1_000, IntStream.of(calls).sum());
-        // A list of all watches has 80,000 bytes.
+        // Copying the list of all watches would allocate 80,000 bytes per write.
         assertTrue(bytes < 1_000 * 20_000, bytes + " bytes for 1,000 writes");
     }
 
-    /** Notes what it is notified of. */
+    /** A listener that records its notifications. */
     private record Noted(List<String> heard) implements WatchListener {
         @Override
         public void changed(long revision, List<RowEvent> events) {
@@ -244,7 +244,10 @@ class WatchesTest {
                 noted.heard);
     }
 
-    /** The sides of a partition use the same revisions. */
+    /**
+     * Installs a view on the given timeline, which simulates one side of a partition. Both sides use the same revision
+     * numbers.
+     */
     private void enterSide(long timeline) {
         node.machine.viewChanged(
                 new View(timeline, timeline, index, View.Policy.LAST_SURVIVOR, List.of(), 1, List.of(node.member)));
@@ -306,8 +309,8 @@ class WatchesTest {
     }
 
     /**
-     * Callbacks are behind, watches begin anywhere and end, the history is compacted, and the member and the bundle are
-     * replaced.
+     * Runs a random mix of events: callbacks lag behind, watches start at any revision and are closed, the history is
+     * compacted, the member returns to an earlier state, and the bundle is updated.
      */
     @ParameterizedTest
     @MethodSource("seeds")
@@ -356,7 +359,8 @@ class WatchesTest {
         if (!open.isEmpty()) {
             Checked gone = open.remove(random.below(open.size()));
             gone.registrations.forEach(Registration::close);
-            // Otherwise it has not been told yet that the member has adopted an earlier state.
+            // A higher revision means that the watch has not yet been notified that the member returned to an earlier
+            // state.
             if (gone.watch.notifiedRevision() <= index) {
                 closed.add(gone);
             }
@@ -364,8 +368,8 @@ class WatchesTest {
     }
 
     /**
-     * As the host does it: the next version gets the same watches, and callbacks of the last one are still on their
-     * way.
+     * Updates the bundle as the host does: the same watches are registered with the new version while callbacks of the
+     * old version are still queued.
      */
     private void updateBundle() throws IOException {
         byte[] state = node.save();

@@ -21,13 +21,13 @@ import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What readings and snapshots keep while rows are overwritten repeatedly. */
+/** Tests which row versions are retained for open snapshots while rows are overwritten repeatedly. */
 class WriteHistoryTest {
 
     private static final byte[] KEY = "k".getBytes(StandardCharsets.UTF_8);
     private static final int LARGE = 64_000;
 
-    /** One more than the number of versions of this size that the history keeps. */
+    /** One more than the number of versions of {@code LARGE} bytes that fit into the history. */
     private static final int KEPT = (int) (Limits.HISTORY_BYTES / LARGE) + 1;
 
     private final Cluster cluster = new Cluster(1);
@@ -144,7 +144,7 @@ class WriteHistoryTest {
         }
     }
 
-    /** A reader that has fallen behind reads what the writer is about to overwrite. */
+    /** A lagging reader reads the oldest entries of the history just as the writer is about to overwrite them. */
     @Test
     void concurrent_reader_of_the_oldest_history_entries_skips_no_write() throws InterruptedException {
         WriteHistory history = new WriteHistory(0);

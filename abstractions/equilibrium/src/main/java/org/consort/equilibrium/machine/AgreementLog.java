@@ -35,7 +35,11 @@ final class AgreementLog {
     private volatile boolean settled;
     private long freezeIndex;
 
-    /** @param id index of the log entry that opened the agreement */
+    /**
+     * Creates the state of a newly opened agreement.
+     *
+     * @param id the index of the log entry that opened the agreement
+     */
     AgreementLog(long id, String name, AgreementKind<?> kind) {
         this.id = id;
         this.name = name;
@@ -54,7 +58,11 @@ final class AgreementLog {
         return kind;
     }
 
-    /** @throws DeclinedException if the agreement has another kind or another ε */
+    /**
+     * Checks that the agreement is of the expected kind.
+     *
+     * @throws DeclinedException if the agreement has another kind or another ε
+     */
     void check(AgreementKind<?> expected) {
         if (!kind.equals(expected)) {
             throw new DeclinedException(
@@ -64,22 +72,27 @@ final class AgreementLog {
         }
     }
 
-    /** The value that was settled last, even if it has been revoked since. Any thread. */
+    /**
+     * Returns the value that was settled last, even if the agreement is no longer settled. May be called on any thread.
+     */
     Optional<SettledValue> last() {
         return last;
     }
 
-    /** This member holds the same value as an object of its own: keeps only one of the two. */
+    /**
+     * Replaces the stored settled value with this member's own instance if the two are equal, so that only one copy
+     * stays in memory.
+     */
     void share(HeldValue same) {
         last = last.map(value -> value.held().equals(same) ? new SettledValue(value.receipt(), same) : value);
     }
 
-    /** The settled value; empty if the agreement is not settled. Any thread. */
+    /** Returns the settled value, or empty if the agreement is not settled. May be called on any thread. */
     Optional<SettledValue> settled() {
         return settled ? last : Optional.empty();
     }
 
-    /** The value that was frozen last. Any thread. */
+    /** Returns the value that was frozen last. May be called on any thread. */
     Optional<SettledValue> frozen() {
         return frozen;
     }
@@ -103,7 +116,7 @@ final class AgreementLog {
         }
     }
 
-    /** Removes a member's report: the member has proposed something since. */
+    /** Removes a member's report, because the member has proposed a new value since it reported. */
     void retract(MemberId member) {
         reports.remove(member);
     }
@@ -127,7 +140,7 @@ final class AgreementLog {
         return view.members().stream().map(Member::id).allMatch(member -> digest.equals(reports.get(member)));
     }
 
-    /** Whether a freeze is in progress. Members hold their new proposals back meanwhile. */
+    /** Returns true while a freeze is in progress. Members hold back their new proposals during a freeze. */
     boolean isFreezing() {
         return freezeIndex != 0;
     }
@@ -175,7 +188,7 @@ final class AgreementLog {
         reports.values().removeIf(ValueDigest.NONE::equals);
     }
 
-    /** The member's last report; empty if there is none, or it was retracted. */
+    /** Returns the member's last report, or empty if there is none or it was retracted. */
     Optional<ValueDigest> reported(MemberId member) {
         return Optional.ofNullable(reports.get(member));
     }

@@ -14,27 +14,34 @@ import org.consort.spi.ByteWriter;
  * One agreement at this member. It decides when this member sends a message about the agreement, and when it writes a
  * report to the log.
  *
- * <p>A proposal is sent at once. Answers to other members are combined: a member that does not know yet that all hold
- * the same value sends at most one message per gap. A member that knows it writes a report to the log. Messages may be
- * lost, so members repeat them with exponential backoff until the agreement is settled. Then they send nothing.
+ * <p>A proposal is sent immediately. Replies to other members are batched: until a member has learned that all members
+ * hold the same value, it sends at most one message per <em>gap</em>, the configured gossip interval. Once it has
+ * learned this, it writes a report to the log. Messages may be lost, so members repeat them with exponential backoff
+ * until the agreement is settled. Then they send nothing.
  *
- * <p>Called on the group's thread, except {@link #status}.
+ * <p>All methods except {@link #status} are called on the group's thread.
  */
 final class AgreementState {
 
     /**
-     * After this many quiet turns a member whose value has converged repeats its message, and waits longer each time.
-     * Until then its report is probably still on its way to the log.
+     * The number of gossip turns without a change after which a member whose value has converged repeats its message,
+     * with exponential backoff. Until then, its report is probably still on its way to the log.
      */
     private static final int CONVERGED_TIMEOUT_TURNS = 2;
 
-    /** After this many quiet turns a member whose value has not converged waits longer each time. */
+    /**
+     * The number of gossip turns without a change after which a member whose value has not converged starts to back off
+     * exponentially.
+     */
     private static final int TIMEOUT_TURNS = 8;
 
     /** The delay doubles with each turn, up to 128 gaps. */
     private static final int MAX_DOUBLINGS = 7;
 
-    /** During a freeze, callers and proposals wait, so the delay is at most 8 gaps. */
+    /**
+     * Limits the backoff during a freeze to 8 gaps, because callers and new proposals have to wait until the freeze
+     * ends.
+     */
     private static final int MAX_FREEZE_DOUBLINGS = 3;
 
     /**
@@ -80,12 +87,15 @@ final class AgreementState {
         return freezeCallers;
     }
 
-    /** The status of the agreement at this member. Any thread. */
+    /** Returns the status of the agreement at this member. May be called on any thread. */
     Optional<AgreementStatus<?>> status() {
         return status;
     }
 
-    /** Enters a view, or continues in the view of the machine that this one replaces. */
+    /**
+     * Enters a new view or, if {@code isNew} is false, continues in the view of the state machine that this member's
+     * current state machine has replaced.
+     */
     void enter(boolean isNew, MemberId self) {
         exchange.enter(gossip.view());
         if (isNew) {
@@ -101,7 +111,7 @@ final class AgreementState {
         }
     }
 
-    /** The agreement was dropped. */
+    /** Marks the agreement as dropped, and fails the callers that wait for a freeze. */
     void drop() {
         isDropped = true;
         freezeCallers.fail(new Outcome.Rejected<>(
@@ -133,8 +143,8 @@ final class AgreementState {
     }
 
     /**
-     * Submits an entry for the callers that wait to freeze, if it is their turn. Their proposals must have been passed
-     * to {@link #propose}.
+     * Submits a freeze entry for the waiting callers, unless a freeze or an earlier freeze request is still in
+     * progress. The callers' proposals must already have been passed to {@link #propose}.
      */
     void requestFreeze() {
         if (log.isFreezing() || !freezeCallers.startBatch()) {
@@ -149,7 +159,9 @@ final class AgreementState {
         });
     }
 
-    /** The entry with this index has ended the freeze. */
+    /**
+     * Passes the outcome of a freeze to its callers. {@code index} is the index of the log entry that ended the freeze.
+     */
     void freezeEnded(long index, Outcome<HeldValue> outcome) {
         freezeGaps = 0;
         reported = reported.filter(digest -> !digest.equals(ValueDigest.NONE));
@@ -169,8 +181,8 @@ final class AgreementState {
     /**
      * Handles a message from another member.
      *
-     * @param asks whether the sender does not know yet that all members hold the same value; members that know it then
-     *     answer with their value
+     * @param asks true if the sender has not yet learned that all members hold the same value; a member whose value has
+     *     converged then replies with that value
      */
     void receive(MemberId from, boolean asks, ByteReader in) {
         if (exchange.receive(from, in)) {
@@ -191,7 +203,7 @@ final class AgreementState {
         }
     }
 
-    /** The log has decided whether the agreement is settled. */
+    /** Updates the local status after a log entry has determined whether the agreement is settled. */
     void decided() {
         log.settled().ifPresent(settled -> exchange.settled(settled.held()));
         exchange.convergedValue().ifPresent(log::share);
@@ -213,7 +225,9 @@ final class AgreementState {
         gossip.call(turns, after);
     }
 
-    /** Runs when the delay is over: moves the value, then sends a message or a report if one is due. */
+    /**
+     * Runs one gossip turn when the timer expires: moves the value, and then sends a message or a report if one is due.
+     */
     private void turn() {
         freezeGaps += log.isFreezing() ? gaps : 0;
         gaps = ASLEEP;
@@ -281,7 +295,10 @@ final class AgreementState {
         order(RequestCodec.retract(log.id()));
     }
 
-    /** Submits an entry. If it is rejected, a later turn submits a report or a retraction, whichever is right then. */
+    /**
+     * Submits an entry. If it is rejected, a later turn submits a report or a retraction, depending on the state at
+     * that time.
+     */
     private void order(java.nio.ByteBuffer entry) {
         Consumer<Outcome<ByteBuffer>> then = outcome -> {
             if (outcome instanceof Outcome.NotExecuted) {
@@ -294,8 +311,8 @@ final class AgreementState {
     }
 
     /**
-     * Whether there is nothing left to do: the agreement is settled, or nobody has proposed anything or asked for a
-     * freeze.
+     * Returns true if there is nothing left to do: either the agreement is settled, or no member has proposed a value
+     * or requested a freeze.
      */
     private boolean isQuiescent(Optional<HeldValue> rest) {
         return !hasUnsent && exchange.isEmpty() && !log.isFreezing() || isSettledAs(rest);

@@ -32,7 +32,9 @@ import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Model;
 import org.jspecify.annotations.Nullable;
 
-/** The API object that users call. Any thread; it stays valid when the member rejoins under a new incarnation. */
+/**
+ * The API object that users call. It is thread-safe, and stays valid when the member rejoins under a new incarnation.
+ */
 final class EquilibriumApi implements Equilibrium {
 
     private static final EquilibriumState NOTHING_YET = new EquilibriumState();
@@ -95,8 +97,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     /**
-     * A copy of the value: the caller may go on changing its own. Its type may be wrong, since a compiler does not
-     * check all uses of generic types.
+     * Validates a proposed value and returns a copy, because the caller may continue to modify the original. The type
+     * is checked at run time, since the compiler does not check all uses of generic types.
      */
     private static Object checked(String name, AgreementKind<?> kind, @Nullable Object value) {
         if (!(kind instanceof MaxMap)) {
@@ -122,8 +124,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     /**
-     * Runs a task on the current state machine. If another machine replaces it meanwhile, the task runs on that one
-     * too.
+     * Runs a task on the current state machine. If that state machine is replaced in the meantime, the task also runs
+     * on its successor.
      */
     private void notifyMachine(Consumer<EquilibriumStateMachine> what) {
         Optional<EquilibriumStateMachine> notified = Optional.empty();
@@ -210,8 +212,8 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     /**
-     * The reply before this node has joined for the first time. Machines of past incarnations reject requests
-     * themselves.
+     * Returns the rejection for a call made before this node has joined for the first time. State machines of past
+     * incarnations reject requests themselves.
      */
     private <T> CompletableFuture<Outcome<T>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));

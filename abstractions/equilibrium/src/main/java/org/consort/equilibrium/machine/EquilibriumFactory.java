@@ -8,7 +8,7 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
 
-/** Makes the equilibrium model. The host finds the factory as an OSGi service or on the class path. */
+/** Creates the equilibrium model. The host finds the factory as an OSGi service or on the class path. */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + EquilibriumFactory.NAME)
 public final class EquilibriumFactory implements ModelFactory {
 

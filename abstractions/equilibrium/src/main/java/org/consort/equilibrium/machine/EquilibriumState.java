@@ -26,7 +26,7 @@ final class EquilibriumState {
         view = index;
     }
 
-    /** The agreements by name. Any thread. */
+    /** Returns the agreements by name. May be called on any thread. */
     Map<String, AgreementState> byName() {
         return Collections.unmodifiableMap(byName);
     }
@@ -39,7 +39,7 @@ final class EquilibriumState {
         return Optional.ofNullable(byId.get(id));
     }
 
-    /** In the order in which they were opened. */
+    /** Returns all agreements in the order in which they were opened. */
     Collection<AgreementState> all() {
         return byId.values();
     }

@@ -26,7 +26,10 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 
-/** The replicated state machine of the model: passes log entries and messages to the agreements that they are for. */
+/**
+ * The replicated state machine of the equilibrium model. It routes each log entry and gossip message to the agreement
+ * that it belongs to.
+ */
 final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> {
 
     private final LocalRegistry registry;
@@ -36,7 +39,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     private volatile boolean stopped;
     private Receipt receipt = new Receipt(0, 0);
 
-    /** The state is new. The next view adds the proposals and subscriptions of this node to it. */
+    /**
+     * True from the start or a restore until the next view, which adds this node's proposals and subscriptions to the
+     * new state.
+     */
     private boolean awaitsView;
 
     EquilibriumStateMachine(StateMachineContext context, LocalRegistry registry, long gapNanos) {
@@ -45,15 +51,16 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         this.host = new HostLink(context, gapNanos, registry.counters());
     }
 
-    /** The agreements as they are now. Any thread. */
+    /** Returns the current state of all agreements. May be called on any thread. */
     EquilibriumState state() {
         return state;
     }
 
     /**
-     * Freezes an agreement, with the proposals that were made here before. Any thread.
+     * Requests a freeze of an agreement that includes all proposals made at this node before the call. May be called on
+     * any thread.
      *
-     * @return completes even if this machine stops first
+     * @return a future that completes even if this state machine stops first
      */
     CompletableFuture<Outcome<HeldValue>> requestFreeze(String name, AgreementKind<?> kind) {
         CompletableFuture<Outcome<HeldValue>> answer = context().future();
@@ -208,7 +215,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         agreement.log().decideFreeze(host.view(), receipt).ifPresent(outcome -> freezeEnded(agreement, outcome));
     }
 
-    /** Notifies the subscriptions of what has changed. */
+    /** Notifies the subscriptions if the agreement has settled on a new value, or is no longer settled. */
     private void notifySubscriptions(AgreementState agreement, Optional<SettledValue> before) {
         Optional<SettledValue> now = agreement.log().settled();
         if (now.isPresent() && !now.equals(before)) {
@@ -230,7 +237,8 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         Optional<ValueDigest> reported = in.hasRemaining() ? Optional.of(ValueDigest.read(in)) : Optional.empty();
         in.atEnd();
         AgreementLog log = agreement.log();
-        // The sender's retraction may have been refused. Its old report must not freeze a value without its proposals.
+        // Retract a stale report here, because the sender's own retraction may have been refused. The stale report
+        // could otherwise freeze a value that lacks the sender's proposals.
         if (!reported.equals(log.reported(entry.sender()))) {
             log.retract(entry.sender());
         }
@@ -251,8 +259,8 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     /**
-     * Takes the proposals that were held back before the next freeze can start, so that a series of freezes does not
-     * starve them.
+     * Ends a freeze. Applies the proposals that were held back before it requests the next freeze, so that a series of
+     * freezes cannot starve them.
      */
     private void freezeEnded(AgreementState agreement, Outcome<HeldValue> outcome) {
         agreement.freezeEnded(receipt.index(), outcome);
@@ -274,8 +282,8 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
             if (agreement.isPresent() && entry.length() <= Limits.ENTRY_BYTES) {
                 agreement.get().receive(entry.sender(), asks, in);
             } else {
-                // The message arrived before the entry that opens the agreement, or after the one that dropped it. A
-                // sender that gets no answer repeats it.
+                // The message arrived before the entry that opens the agreement, or after the entry that dropped it.
+                // Ignoring it is safe, because a sender that gets no reply repeats its message.
                 registry.counters().early.increment();
             }
         } catch (MalformedException e) {
@@ -284,9 +292,9 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     }
 
     /**
-     * Looks up an agreement. Any thread.
+     * Looks up an agreement. May be called on any thread.
      *
-     * @throws DeclinedException if there is none of this name, or it has another kind
+     * @throws DeclinedException if there is no agreement with this name, or it has another kind
      */
     AgreementState agreementState(String name, AgreementKind<?> kind) {
         AgreementState agreement = state.named(name).orElseThrow(() -> unknown(name));
@@ -294,7 +302,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         return agreement;
     }
 
-    /** A move function was registered or closed: the agreements that use it move differently now. Group's thread. */
+    /**
+     * Re-evaluates the agreements that use a move function, after the function was registered or its registration was
+     * closed. Must be called on the group's thread.
+     */
     void moves(String moveFunction) {
         for (AgreementState agreement : state.all()) {
             if (agreement.log().kind() instanceof CustomKind own
@@ -304,7 +315,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         }
     }
 
-    /** Takes the new proposals of this node for an agreement, unless a freeze holds them back. Group's thread. */
+    /**
+     * Applies this node's new proposals to an agreement, unless a freeze holds them back. Must be called on the group's
+     * thread.
+     */
     void proposed(String name) {
         state.named(name)
                 .filter(agreement -> !agreement.log().isFreezing())
@@ -313,7 +327,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
                         .ifPresent(agreement::propose));
     }
 
-    /** Takes the proposals that this node made before this machine or the agreement existed. */
+    /** Applies the proposals that this node made before this state machine or the agreement existed. */
     private void applyLocalProposals(AgreementState agreement) {
         AgreementLog log = agreement.log();
         LocalProposals proposals = registry.proposals();
@@ -323,7 +337,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         more.ifPresent(agreement::propose);
     }
 
-    /** Notifies a new subscription of the values that are settled now. Group's thread. */
+    /**
+     * Notifies a new subscription of its agreement's value, if the agreement is currently settled. Must be called on
+     * the group's thread.
+     */
     void onSubscribed(SettledSubscription subscription) {
         state.named(subscription.name())
                 .filter(agreement -> subscription.isOf(agreement.log()))

@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.consort.Outcome;
 
 /**
- * The callers at this node that wait for a freeze of one agreement. A batch of them shares one log entry, and gets the
- * outcome of a freeze that ends at or after that entry. Later callers wait for the next batch, because their proposals
- * may have been held back. Group's thread.
+ * The callers at this node that wait for a freeze of one agreement. A batch of callers shares one log entry, and
+ * receives the outcome of a freeze that ends at or after that entry. Later callers wait for the next batch, because
+ * their proposals may have been held back. Accessed only on the group's thread.
  */
 final class FreezeCallers {
 
@@ -33,13 +33,14 @@ final class FreezeCallers {
         }
     }
 
-    /** Whether callers wait for an entry that was submitted. */
+    /** Returns true if a batch of callers is waiting for a freeze entry that has already been submitted. */
     boolean hasBatch() {
         return !batch.isEmpty();
     }
 
     /**
-     * Makes the queued callers the next batch, if it is their turn. Returns true if its entry must be submitted now.
+     * Moves the queued callers into a new batch, unless the previous batch is still in progress. Returns true if the
+     * caller must now submit the batch's log entry.
      */
     boolean startBatch() {
         if (isSubmitting || hasBatch() || queued.isEmpty()) {
@@ -52,7 +53,10 @@ final class FreezeCallers {
         return true;
     }
 
-    /** The batch's entry has this index, or has failed. The freeze may have ended already. */
+    /**
+     * Records the log index of the batch's entry, or fails the batch if the submission failed. The freeze may already
+     * have ended by this time.
+     */
     void submitted(Outcome<Long> index) {
         isSubmitting = false;
         if (index.isDone()) {
@@ -63,14 +67,17 @@ final class FreezeCallers {
         }
     }
 
-    /** A freeze has ended at this index. */
+    /**
+     * Records that a freeze has ended at this log index, and replies to the current batch if its entry is not after
+     * that index.
+     */
     void ended(long index, Outcome<HeldValue> outcome) {
         lastEndIndex = index;
         lastOutcome = Optional.of(outcome);
         replyIfEnded();
     }
 
-    /** Gives all callers this outcome. */
+    /** Fails all callers, both batched and queued, with the given outcome. */
     void fail(Outcome<HeldValue> failure) {
         reply(batch, failure);
         reply(queued, failure);

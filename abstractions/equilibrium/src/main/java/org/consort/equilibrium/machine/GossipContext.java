@@ -17,17 +17,21 @@ interface GossipContext {
     /** Submits an entry to the log. */
     void order(ByteBuffer entry, Consumer<Outcome<ByteBuffer>> then);
 
-    /** Runs a task after this many gaps. Replaces the time for which the task was scheduled before. */
+    /**
+     * Schedules a task to run after the given number of gossip intervals (gaps). Cancels any earlier scheduling of the
+     * same task.
+     */
     void call(Runnable task, int gaps);
 
-    /** The last view, even if this member is not in it. */
+    /** Returns the last view, even if this member is not in it. */
     View view();
 
     /** True if this member is in the view. */
     boolean isMember();
 
     /**
-     * True if this member is the one that writes the value itself into its reports; the others write only its digest.
+     * Returns true if this member includes the full value in its reports. All other members report only the value's
+     * digest.
      */
     boolean reportsFullValue();
 }

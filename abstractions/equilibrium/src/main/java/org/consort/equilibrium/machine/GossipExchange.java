@@ -13,7 +13,7 @@ import org.consort.spi.ByteWriter;
  * The messages of one agreement, which members exchange outside the log. Messages may be lost, repeated or reordered.
  * The exchange decides what to send; an {@link AgreementState} decides when.
  *
- * <p>Called on the group's thread, except where a method says otherwise.
+ * <p>Methods are called on the group's thread unless they are documented otherwise.
  */
 interface GossipExchange {
 
@@ -23,14 +23,14 @@ interface GossipExchange {
     /**
      * Proposes a value of this member.
      *
-     * @return whether that changes anything
+     * @return true if the proposal changes this member's state
      */
     boolean propose(Object value);
 
     /**
      * Handles a message from another member.
      *
-     * @return whether it contains anything new
+     * @return true if the message contains new information
      */
     boolean receive(MemberId from, ByteReader in);
 
@@ -45,39 +45,45 @@ interface GossipExchange {
     void writeMessage(ByteWriter out);
 
     /**
-     * The value of this member, once it has converged: it has nothing new to send, and all others have sent the same
-     * value. Empty before.
+     * Returns this member's value if it has converged, otherwise empty. The value has converged when this member has
+     * nothing new to send and all other members have sent the same value.
      */
     Optional<HeldValue> convergedValue();
 
-    /** Whether no member has proposed anything, as far as this one knows. */
+    /** Returns true if this member is not aware of a proposal by any member. */
     boolean isEmpty();
 
-    /** The log has settled on this value, now or in the past. */
+    /** Records a value that the log has settled on, either just now or earlier. */
     void settled(HeldValue held);
 
     /**
-     * The status as this member sees it; {@link AgreementStatus#settled} is always empty. Empty if nothing was
-     * proposed.
+     * Returns the status as this member sees it, or empty if nothing was proposed. {@link AgreementStatus#settled} is
+     * always empty in the result.
      */
     Optional<AgreementStatus<?>> status();
 
-    /** Why this member's value does not move, as a message for operators; empty if it does. Any thread. */
+    /**
+     * Returns a message for operators that explains why this member's value cannot move, or an empty string if there is
+     * no problem. May be called on any thread.
+     */
     String failureReason();
 
     /**
-     * Checks whether a value can be proposed. Any thread.
+     * Checks whether a value can be proposed. May be called on any thread.
      *
-     * @throws DeclinedException if it can't
+     * @throws DeclinedException if the value cannot be proposed
      */
     void check(Object value);
 
-    /** Whether this member has proposed anything, if only to a machine that this one replaces. */
+    /**
+     * Returns true if this member has proposed anything, including proposals made to an earlier state machine whose
+     * state was restored here.
+     */
     boolean hasProposed();
 
     /**
-     * Captures the state for a machine that replaces this one, here or at a new member. The returned function writes
-     * it, at any time and on any thread.
+     * Captures the state for a successor state machine, at this member or at a joining member. The returned function
+     * writes it, at any time and on any thread.
      */
     Consumer<ByteWriter> save();
 

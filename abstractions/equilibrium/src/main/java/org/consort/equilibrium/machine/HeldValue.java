@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class HeldValue permits LatticeElement, NumberTable {
 
-    /** Computed on first use. Two threads that do so at once compute the same digest. */
+    /**
+     * The digest, computed on first use. The race between two threads is harmless, because both compute the same
+     * digest.
+     */
     private volatile @Nullable ValueDigest digest;
 
     /** Reads what {@link #write} wrote, for an agreement of this kind. */
@@ -19,7 +22,7 @@ abstract sealed class HeldValue permits LatticeElement, NumberTable {
         return kind instanceof MaxMap ? LatticeElement.read(in) : NumberTable.read(in);
     }
 
-    /** The value that users see. */
+    /** Returns the value as the public API presents it. */
     abstract Object value(AgreementKind<?> kind);
 
     /** How far apart the members' values are. */

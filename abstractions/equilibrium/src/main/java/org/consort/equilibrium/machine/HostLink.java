@@ -12,7 +12,10 @@ import org.consort.View;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
-/** Connects a state machine with the host: messages at level broadcast, log entries at level atomic, and timers. */
+/**
+ * Connects a state machine with the host. It sends gossip messages with best-effort delivery, submits log entries with
+ * atomic delivery, and manages timers.
+ */
 final class HostLink implements GossipContext {
 
     private final StateMachineContext context;
@@ -74,7 +77,7 @@ final class HostLink implements GossipContext {
         context.callAfter(gaps * gapNanos, token);
     }
 
-    /** A timer has expired. Runs its task, unless the task was rescheduled since. */
+    /** Runs the task of an expired timer, unless the task has been rescheduled since. */
     void called(long token) {
         Runnable task = calls.remove(token);
         if (task != null && latest.remove(task, token)) {

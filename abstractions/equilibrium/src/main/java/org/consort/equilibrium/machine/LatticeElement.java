@@ -30,9 +30,9 @@ final class LatticeElement extends HeldValue {
     }
 
     /**
-     * The element that one node proposes.
+     * Returns the element that represents one node's proposal.
      *
-     * @throws IllegalArgumentException for an invalid name
+     * @throws IllegalArgumentException if the proposal contains an invalid name
      */
     static LatticeElement of(Map<?, ?> proposed, String node) {
         @SuppressWarnings("unchecked")
@@ -50,7 +50,7 @@ final class LatticeElement extends HeldValue {
     }
 
     static LatticeElement read(ByteReader in) {
-        // Memory is allocated only for names that have arrived.
+        // Grow the lists as names are read, so that a corrupt count cannot cause a huge allocation.
         List<String> names = new ArrayList<>();
         List<Long> numbers = new ArrayList<>();
         for (int left = in.getInt(0, Limits.EVIDENCE_BYTES / NUMBER_BYTES); left > 0; left--) {
@@ -99,7 +99,7 @@ final class LatticeElement extends HeldValue {
         return nodes.containsAll(other.nodes) && other.beyond(this) == 0;
     }
 
-    /** How many names this element has that are missing from the other, or have a smaller number there. */
+    /** Returns the number of names in this element that the other element lacks or maps to a smaller number. */
     int beyond(LatticeElement other) {
         return greatest.beyond(other.greatest);
     }

@@ -16,11 +16,12 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * Lattice agreement. The value that a member holds only grows. It is learned, and shown to users, when every member of
- * the view has sent that it holds exactly this value. Every member has held each learned value, one after the other, so
- * of two learned values one contains the other.
+ * Implements lattice agreement. The value that a member holds only grows. A value is <em>learned</em>, and shown to
+ * users, when every member of the view has reported that it holds exactly this value. Because every member has held
+ * each learned value at some time, any two learned values are ordered: one contains the other.
  *
- * <p>New proposals wait while others are under way. So the members converge in the end, however much is proposed.
+ * <p>New proposals wait until the value in progress is learned. The members therefore converge eventually, however many
+ * proposals there are.
  */
 final class LatticeExchange implements GossipExchange {
 

@@ -8,15 +8,15 @@ final class Limits {
     /** Maximum number of agreements. */
     static final int AGREEMENTS = 1024;
 
-    /** Maximum length of a name in a joined value, in characters. */
+    /** Maximum length of a key in a {@code MaxMap} value, in characters. */
     static final int MARK_CHARACTERS = 256;
 
     /** Maximum number of members in a table of numbers. */
     static final int ROWS = 4096;
 
     /**
-     * Maximum size of a held value. A joined value can exceed the limit for proposals if that many members propose at
-     * once.
+     * Maximum size of the value that a member holds. It allows for up to 64 members proposing at the same time, whose
+     * joined value can exceed the limit for a single proposal.
      */
     static final int EVIDENCE_BYTES = 64 * MaxMap.MAX_VALUE_BYTES;
 
@@ -24,8 +24,8 @@ final class Limits {
     static final int ENTRY_BYTES = EVIDENCE_BYTES + 1024;
 
     /**
-     * Maximum size of one agreement in a snapshot: the settled, the frozen, the shown and the held value, and the
-     * reports.
+     * Maximum size of one agreement in a snapshot, which contains the settled, the frozen, the reported and the locally
+     * held value, as well as the members' reports.
      */
     static final int SAVED_BYTES = 6 * EVIDENCE_BYTES;
 

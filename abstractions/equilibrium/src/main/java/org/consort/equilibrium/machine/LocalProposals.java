@@ -12,15 +12,20 @@ import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.MaxMap;
 
 /**
- * The proposals of this node by agreement, over all incarnations of its member: the last number, or the join of
- * everything that was proposed. They outlive the bundle, so they use none of its classes. Thread-safe.
+ * This node's proposal for each agreement, kept across all incarnations of its member. A proposal is the last proposed
+ * number, or the join of all proposed maps. The data survives an update of this bundle, so it uses none of the bundle's
+ * classes. Thread-safe.
  */
 final class LocalProposals {
 
-    /** The kind and value of each proposal. Proposing the same value again creates another object. */
+    /**
+     * The kind and value of the proposal for each agreement. Proposing the same value again creates a new entry object,
+     * which counts as a new proposal.
+     */
     private volatile Map<String, Entry<AgreementKind<?>, Object>> all = new ConcurrentHashMap<>();
     /**
-     * Those that the state machine had taken at its last snapshot, with which the next version of the bundle starts.
+     * The proposals that the state machine had already taken when it made its last snapshot. The next version of the
+     * bundle starts from that snapshot.
      */
     private volatile Map<String, Entry<AgreementKind<?>, Object>> saved = new ConcurrentHashMap<>();
 
@@ -34,7 +39,7 @@ final class LocalProposals {
         saved = (Map<String, Entry<AgreementKind<?>, Object>>) shared.computeIfAbsent("saved", key -> saved);
     }
 
-    /** The state machine has taken a snapshot. Group's thread. */
+    /** Records that the proposals taken so far are contained in a snapshot. Must be called on the group's thread. */
     void captured() {
 
         saved.putAll(taken);
@@ -43,8 +48,9 @@ final class LocalProposals {
     /**
      * Adds a proposal.
      *
-     * @param check throws if the resulting proposal is not possible; nothing has changed then
-     * @return false if an earlier proposal was not taken yet: whoever takes that one takes this one too
+     * @param check throws if the resulting proposal is invalid, in which case nothing changes
+     * @return false if an earlier proposal is still waiting to be taken; the new proposal is then taken together with
+     *     it
      */
     boolean add(String name, AgreementKind<?> kind, Object value, Consumer<Object> check) {
         all.compute(name, (n, before) -> {
@@ -64,14 +70,17 @@ final class LocalProposals {
         return all;
     }
 
-    /** The proposal, if it has changed since it was taken last. */
-    @SuppressWarnings("ReferenceEquality") // an equal proposal can move a midpoint again
+    /** Takes the proposal for an agreement if there has been a new proposal since it was last taken. */
+    @SuppressWarnings("ReferenceEquality") // compare by identity, because an equal proposal can move a midpoint again
     Optional<Object> takeFresh(String name, AgreementKind<?> kind) {
         fresh.remove(name);
         return all.get(name) != taken.getOrDefault(name, saved.get(name)) ? take(name, kind) : Optional.empty();
     }
 
-    /** The proposal, even if it was taken before: for a machine that does not know it yet. */
+    /**
+     * Takes the proposal for an agreement even if it was taken before. Used for a state machine that does not have the
+     * proposal yet.
+     */
     Optional<Object> take(String name, AgreementKind<?> kind) {
         fresh.remove(name);
         return Optional.ofNullable(taken.compute(name, (key, before) -> all.get(key)))

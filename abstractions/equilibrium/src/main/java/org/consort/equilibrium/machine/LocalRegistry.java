@@ -11,8 +11,8 @@ import org.consort.equilibrium.MoveFunction;
 import org.consort.models.ModelRegistry;
 
 /**
- * What this node keeps when its member rejoins under a new incarnation: the current state machine, the node's
- * proposals, its subscriptions and its move functions. Thread-safe.
+ * Holds the local state that this node keeps when it rejoins under a new incarnation: the current state machine, the
+ * node's proposals, its subscriptions and its move functions. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, EquilibriumCounters> {
 
@@ -28,7 +28,7 @@ final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, Equilib
         return proposals;
     }
 
-    /** All subscriptions, by the name of their agreement and then by their age. */
+    /** Returns all subscriptions, sorted by agreement name and then oldest first. */
     List<SettledSubscription> subscriptions() {
         return new TreeMap<>(subscriptions)
                 .values().stream().flatMap(List::stream).toList();
@@ -61,7 +61,7 @@ final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, Equilib
     /**
      * Registers a move function.
      *
-     * @throws IllegalArgumentException if one of this name is registered already
+     * @throws IllegalArgumentException if a function with this name is already registered
      */
     Registration add(String name, MoveFunction function) {
         if (moveFunctions.putIfAbsent(name, function) != null) {

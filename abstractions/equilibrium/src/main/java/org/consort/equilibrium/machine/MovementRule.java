@@ -17,8 +17,8 @@ import org.consort.models.DeclinedException;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Decides how a member's number moves, depending on the kind of the agreement. Group's thread, except {@link #check}
- * and {@link #failureReason}.
+ * Decides how a member's number moves, depending on the kind of the agreement. All methods except {@link #check} and
+ * {@link #failureReason} run on the group's thread.
  */
 final class MovementRule {
 
@@ -28,10 +28,15 @@ final class MovementRule {
     private final String agreement;
     private volatile String failureReason = "";
 
-    /** The function for which a condition is raised. */
+    /** The move function whose failure is currently reported as a condition, if any. */
     private Optional<MoveFunction> failing = Optional.empty();
 
-    /** @param moveFunction the function that moves the value; empty while it is not registered at this node */
+    /**
+     * Creates the rule for one agreement.
+     *
+     * @param moveFunction supplies the function that moves the value, or empty while that function is not registered at
+     *     this node
+     */
     MovementRule(
             StateMachineContext context,
             String agreement,
@@ -44,8 +49,8 @@ final class MovementRule {
     }
 
     /**
-     * Moves to the middle of the smallest and the greatest value. Two members that have both heard from a third are
-     * half as far apart afterwards.
+     * Returns the midpoint between the smallest and the greatest value. If two members have both received the value of
+     * a third member, this move halves the distance between them.
      */
     static double midpoint(double own, double[] others) {
         DoubleSummaryStatistics hull = hull(own, others);
@@ -53,8 +58,8 @@ final class MovementRule {
     }
 
     /**
-     * This member's report after it has proposed a number; the same report if the number is within ε of what the others
-     * know already.
+     * Returns this member's report after it has proposed a number. The report is unchanged if the number is within ε of
+     * the value that the member has already reported.
      */
     NumberReport propose(NumberReport own, double x, Collection<NumberReport> others) {
         double told = kind instanceof Average ? own.input() : own.value();
@@ -69,14 +74,14 @@ final class MovementRule {
     }
 
     /**
-     * This member's report with the last settled value, when all members that held it are gone. For an average there is
-     * none: the proposals are gone, too.
+     * Returns this member's report with the last settled value, for use when all members that held a value have left.
+     * An average is not restored in this way, because the proposals that it was computed from are gone too.
      */
     NumberReport remember(NumberReport own, double value) {
         return kind instanceof Average || moveFunction.get().isEmpty() ? own : own.hold(value);
     }
 
-    /** This member's report with the mean of all proposals, its own included. */
+    /** Returns this member's report with the mean of all proposals, including its own. */
     NumberReport average(NumberReport own, Collection<NumberReport> others) {
         List<NumberReport> all = new ArrayList<>(others);
         all.add(own);
@@ -84,7 +89,9 @@ final class MovementRule {
         return table.contributors() == 0 ? own.holdNothing() : own.hold(table.mean());
     }
 
-    /** This member's report after it has heard these values from others. */
+    /**
+     * Returns this member's report after moving its value towards the values that it has received from other members.
+     */
     NumberReport approach(NumberReport own, double[] held) {
         Optional<MoveFunction> moves = moveFunction.get();
         if (!failing.equals(moves)) {
@@ -151,7 +158,7 @@ final class MovementRule {
     /**
      * Checks whether this member can propose.
      *
-     * @throws DeclinedException if it can't
+     * @throws DeclinedException if the move function is not registered at this node
      */
     void check() {
         if (moveFunction.get().isEmpty()) {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Approximate agreement on a number. Each member sends the number that it holds, and moves towards the numbers that it
- * has received since its last move, until all are within ε. Older numbers are ignored: they would keep members apart
- * that have met long ago.
+ * has received since its last move, until all are within ε. Older numbers are ignored, because such stale values would
+ * pull apart members that have already converged.
  *
  * <p>Every report has a sequence number that grows when the report changes. So members with equal tables have nothing
  * new to learn from each other.
@@ -58,7 +58,8 @@ final class NumberExchange implements GossipExchange {
     @Override
     public void enter(View next) {
         view = next.members().stream().map(Member::id).toList();
-        // A member that is still catching up is not in a view yet, but may have proposed.
+        // Keep this member's own report: a member that is still catching up is not in the view yet, but may already
+        // have proposed.
         reports.keySet().removeIf(member -> !member.equals(self) && !view.contains(member));
         fresh.retainAll(view);
         table = null;
@@ -111,8 +112,8 @@ final class NumberExchange implements GossipExchange {
     }
 
     /**
-     * The report that this member would send now. A member that joins late starts with the values of the others, or
-     * else with the last settled value.
+     * Returns the report that this member would send now. A member that joins late starts with the values of the
+     * others, or else with the last settled value.
      */
     private NumberReport next() {
         Map<MemberId, NumberReport> others = others();
@@ -136,7 +137,7 @@ final class NumberExchange implements GossipExchange {
         return reports.keySet().containsAll(view) && view.contains(self);
     }
 
-    /** The known reports of the members of the view; the same object until one of them changes. */
+    /** Returns the known reports of the members of the view. The table is cached until a report changes. */
     private NumberTable table() {
         NumberTable known = table;
         if (known == null) {

@@ -12,8 +12,8 @@ import org.consort.internal.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names with numbers, in the order of the names. Immutable. Members keep large values for long, and this takes half of
- * the memory of a tree.
+ * An immutable map from names to numbers, sorted by name. It is backed by two arrays, which take half the memory of a
+ * tree. That matters because members keep large values for a long time.
  */
 final class NumberMap extends AbstractMap<String, Long> {
 
@@ -37,12 +37,12 @@ final class NumberMap extends AbstractMap<String, Long> {
                 sorted.values().stream().mapToLong(Long::longValue).toArray());
     }
 
-    /** Takes over names that are in order, without duplicates. */
+    /** Wraps the arrays without copying them. The names must be sorted and free of duplicates. */
     static NumberMap ofSorted(String[] names, long[] numbers) {
         return new NumberMap(names, numbers);
     }
 
-    /** All names of both, each with its greater number. */
+    /** Returns the union of both maps. A name that occurs in both gets the greater number. */
     NumberMap join(NumberMap other) {
         String[] all = new String[names.length + other.names.length];
         long[] greatest = new long[all.length];
@@ -61,7 +61,7 @@ final class NumberMap extends AbstractMap<String, Long> {
         return new NumberMap(Arrays.copyOf(all, size), Arrays.copyOf(greatest, size));
     }
 
-    /** How many names are missing from the other map, or have a smaller number there. */
+    /** Returns the number of names in this map that the other map lacks or maps to a smaller number. */
     int beyond(NumberMap other) {
         int more = 0;
         int j = 0;

@@ -5,9 +5,10 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * The number that one member holds, as it reports it to others. Zero is always positive.
+ * The number that one member holds, as it reports it to the other members. Negative zero is normalized to positive
+ * zero.
  *
- * @param number sequence number of the report: the greater one counts
+ * @param number the sequence number of the report; a higher number supersedes a lower one
  * @param proposed whether the member has proposed something itself
  * @param input the member's last proposal; 0 if it has none
  * @param holds whether the member holds a value
@@ -18,7 +19,7 @@ record NumberReport(long number, boolean proposed, double input, boolean holds, 
     private static final int PROPOSED = 1;
     private static final int HOLDS = 2;
 
-    /** The report of a member that was not heard of yet. */
+    /** The placeholder for a member from which no report has been received yet. */
     static final NumberReport SILENT = new NumberReport(0, false, 0, false, 0);
 
     static NumberReport read(ByteReader in) {

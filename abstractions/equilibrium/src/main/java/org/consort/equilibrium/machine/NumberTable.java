@@ -11,7 +11,10 @@ import org.consort.spi.ByteWriter;
 /** The reports of the members of a view for one agreement on a number, the oldest member's first. */
 final class NumberTable extends HeldValue {
 
-    /** More than twice the digits of a double, so rounding the result again makes no difference. */
+    /**
+     * The precision for computing the mean. It has more than twice the digits of a double, so rounding the result a
+     * second time makes no difference.
+     */
     private static final MathContext DIGITS = new MathContext(40);
 
     private final List<NumberReport> reports;
@@ -35,7 +38,10 @@ final class NumberTable extends HeldValue {
         return reports.stream().anyMatch(NumberReport::holds);
     }
 
-    /** The mean for an average, the middle for the other kinds. Members with the same table get the same value. */
+    /**
+     * Returns the mean of the proposals for an average, or the midpoint of the held values for the other kinds. Members
+     * with the same table get the same value.
+     */
     @Override
     Double value(AgreementKind<?> kind) {
         if (kind instanceof Average && contributors() > 0) {
@@ -53,7 +59,7 @@ final class NumberTable extends HeldValue {
         return sum.divide(BigDecimal.valueOf(contributors()), DIGITS).doubleValue();
     }
 
-    /** The middle of two numbers, however far apart they are; never outside of them. */
+    /** Returns the midpoint of two numbers, without overflow. The result always lies between them. */
     static double middle(double least, double greatest) {
         double middle = least / 2 + greatest / 2;
         return Math.min(greatest, Math.max(least, middle));

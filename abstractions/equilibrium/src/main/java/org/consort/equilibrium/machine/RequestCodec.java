@@ -40,7 +40,7 @@ final class RequestCodec {
     }
 
     /**
-     * The sender's value has converged.
+     * Encodes a report that the sender's value has converged.
      *
      * @param view index of the view that the sender is in
      * @param held the value that the digest stands for; only the oldest member sends it
@@ -52,13 +52,13 @@ final class RequestCodec {
         return out.buffer();
     }
 
-    /** The sender's last report is no longer true. */
+    /** Encodes the retraction of the sender's last report. */
     static ByteBuffer retract(long id) {
         return new ByteWriter().putByte(RETRACT).putLong(id).buffer();
     }
 
     /**
-     * Starts a freeze, or joins the one in progress.
+     * Encodes a request to start a freeze, or to join the freeze in progress.
      *
      * @param reported the sender's report, if that still includes all its proposals. Any other report of the sender is
      *     retracted
@@ -69,7 +69,7 @@ final class RequestCodec {
         return out.buffer();
     }
 
-    /** Ends the freeze that started at this index, because the members do not converge. */
+    /** Encodes a request to abort the freeze that started at this index, because the members do not converge. */
     static ByteBuffer abort(long id, long freezeIndex) {
         return new ByteWriter().putByte(ABORT).putLong(id).putLong(freezeIndex).buffer();
     }

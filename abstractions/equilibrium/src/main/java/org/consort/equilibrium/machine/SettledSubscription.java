@@ -6,7 +6,7 @@ import org.consort.equilibrium.AgreementStatus;
 import org.consort.equilibrium.SettledListener;
 import org.consort.spi.model.StateMachineContext;
 
-/** A listener that is notified when an agreement settles. Group's thread. */
+/** A listener that is notified when an agreement settles. Used on the group's thread. */
 final class SettledSubscription {
 
     private final String name;
@@ -23,7 +23,7 @@ final class SettledSubscription {
         this.listener = listener;
     }
 
-    /** The name of its agreement. Any thread. */
+    /** Returns the name of the subscribed agreement. May be called on any thread. */
     String name() {
         return name;
     }
@@ -32,7 +32,7 @@ final class SettledSubscription {
         return name.equals(log.name()) && kind.equals(log.kind());
     }
 
-    /** Any thread. */
+    /** Stops all further notifications. May be called on any thread. */
     void close() {
         closed = true;
     }

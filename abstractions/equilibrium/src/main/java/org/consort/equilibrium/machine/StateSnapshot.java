@@ -15,8 +15,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes the agreements as they were at one position of the log. Their large parts never change, so they can be written
- * after the log has moved on.
+ * Writes the agreements as they were at one position of the log. The large parts of an agreement are immutable, so they
+ * can be written while later entries are applied.
  */
 final class StateSnapshot implements Snapshot {
 
@@ -54,7 +54,7 @@ final class StateSnapshot implements Snapshot {
     /**
      * Reads a snapshot. The bytes are not trusted.
      *
-     * @param factory makes the state of an agreement that has no messages yet
+     * @param factory creates the state of an agreement that has no messages yet
      * @throws IOException if the snapshot is invalid
      */
     static EquilibriumState read(InputStream from, Function<AgreementLog, AgreementState> factory) throws IOException {

@@ -8,7 +8,7 @@ import org.consort.spi.ByteWriter;
 /** The SHA-256 digest of a held value. Two members with the same digest hold the same value. */
 record ValueDigest(long first, long second, long third, long fourth) {
 
-    /** Stands for no value at all. */
+    /** The digest that a member reports if it has no value. */
     static final ValueDigest NONE = new ValueDigest(0, 0, 0, 0);
 
     static ValueDigest of(byte[] evidence) {

@@ -18,8 +18,8 @@ import org.consort.testkit.abstraction.RecordingContext;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Members with a common log and an unreliable network, in virtual time: messages are lost and reordered, and members
- * lag behind. For one thread.
+ * A test cluster that runs in virtual time. Its members share one log, which they may apply with a delay, and an
+ * unreliable network that loses and reorders messages. Not thread-safe.
  */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
@@ -28,10 +28,10 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     private static final int MAX_EVENTS = 2_000_000;
 
     /**
-     * The conditions of the network for messages outside the log.
+     * The network conditions for messages that do not go through the log.
      *
-     * @param loss share of the messages that are lost
-     * @param delay maximum time that a message takes
+     * @param loss the fraction of messages that are lost
+     * @param delay the maximum delay of a message
      */
     record NetworkConditions(double loss, long delay) {
         static final NetworkConditions FINE = new NetworkConditions(0, GAP / 10);
@@ -75,7 +75,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         events.add(new Event(now + delay, ++numbers, what));
     }
 
-    /** Lets this much time pass. */
+    /** Advances virtual time by the given amount and runs the events that become due. */
     void pass(long time) {
         long until = now + time;
         nodes.forEach(RecordingContext::settle);
@@ -85,7 +85,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         now = until;
     }
 
-    /** Lets time pass until no member sends anything any more. */
+    /** Advances virtual time until all members have stopped sending. */
     @Override
     public void settle() {
         nodes.forEach(RecordingContext::settle);
@@ -130,7 +130,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         }
     }
 
-    /** Sends a message to the other members. Each gets it at another time, or not at all. */
+    /** Sends a message to the other members. For each receiver, the message has its own random delay or is lost. */
     private void spread(Node from, ByteBuffer payload) {
         said++;
         for (Node node : nodes) {
@@ -142,7 +142,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         }
     }
 
-    /** One member. */
+    /** One member of the cluster, with its equilibrium model. */
     final class Node extends ClusterNode<EquilibriumStateMachine> {
         boolean isCut;
 
@@ -164,7 +164,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
             }
         }
 
-        /** The replicated part of the state. */
+        /** Returns the serialized part of the state that is replicated through the log. */
         private byte[] ledgers() {
             ByteWriter out = new ByteWriter();
             machine.state().all().forEach(agreement -> agreement.log().save().accept(out));

@@ -11,8 +11,8 @@ import org.consort.spi.ByteWriter;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Simulates agreements of eight members, and measures how far apart they are after each exchange. The picture in the
- * documentation shows the results.
+ * Simulates agreements among eight members, and measures the spread of their values after each gossip exchange. The
+ * chart in the documentation shows the results.
  */
 final class Convergence {
 
@@ -26,7 +26,10 @@ final class Convergence {
 
     private Convergence() {}
 
-    /** The spread of each run after each exchange, relative to the spread of the proposals, which comes first. */
+    /**
+     * Returns one array per simulation run. Each array holds the spread of the initial proposals, followed by the
+     * spread after each exchange. All values are relative to the initial spread.
+     */
     static List<double[]> runs(AgreementKind<?> kind, double loss) {
         List<double[]> all = new ArrayList<>();
         for (int seed = 1; seed <= RUNS; seed++) {
@@ -56,7 +59,7 @@ final class Convergence {
         return spreads;
     }
 
-    /** Moves a third of the way towards the mean of the others. */
+    /** Returns the value that is one third of the way from {@code own} to the mean of the other members' values. */
     private static double third(double own, double[] others) {
         double sum = 0;
         for (double other : others) {
@@ -74,7 +77,7 @@ final class Convergence {
             }
             node.api().propose(NAME, join, names);
         } else {
-            // The outermost values are 0 and 1, so that all runs begin with the same spread.
+            // The first two members propose 0 and 1, so that all runs start with the same spread.
             double value = member < 2 ? member : random.between(0, 1_000_000) / 1e6;
             node.api().propose(NAME, (AgreementKind<Double>) kind, value);
         }
@@ -99,7 +102,7 @@ final class Convergence {
         return held[held.length - 1] - held[0];
     }
 
-    /** How many of all names a member lacks, on average. */
+    /** Returns the fraction of all proposed map keys that a member has not received yet, averaged over the members. */
     private static double lacking(Cluster cluster) {
         double names = cluster.nodes.stream()
                 .mapToInt(node ->
@@ -108,7 +111,7 @@ final class Convergence {
         return 1 - names / MEMBERS / (MEMBERS * NAMES);
     }
 
-    /** The median of the runs after each exchange. */
+    /** Returns, for each exchange, the median spread across all runs. */
     static double[] median(List<double[]> runs) {
         double[] median = new double[EXCHANGES + 1];
         for (int exchange = 0; exchange <= EXCHANGES; exchange++) {

@@ -9,8 +9,8 @@ import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
 
 /**
- * Draws how members converge, as SVG: each run is a thin line, the median a thick one. The result is the same on every
- * machine.
+ * Draws an SVG chart of how the members' values converge. Each simulation run is a thin line, and the median is a thick
+ * line. The output is the same on every machine.
  */
 final class ConvergencePicture {
 
@@ -105,7 +105,10 @@ final class ConvergencePicture {
         line("<path class=\"median %s\" d=\"%s\"/>", curve.colour(), path(Convergence.median(runs)));
     }
 
-    /** The line ends where the spread is within ε: from there on no member moves. */
+    /**
+     * Returns the SVG path for a series of spreads. The path ends once the spread is within ε, because members stop
+     * changing their values at that point.
+     */
     private static String path(double[] spreads) {
         StringBuilder path = new StringBuilder();
         for (int exchange = 0; exchange < spreads.length; exchange++) {

@@ -8,7 +8,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The picture in docs/guide/equilibrium.md shows what this code does. {@code -Dpicture.update=true} draws it again. */
+/**
+ * Checks that the chart in docs/guide/equilibrium.md matches the behavior of the current code. Run with
+ * {@code -Dpicture.update=true} to regenerate the chart.
+ */
 @Tag("full")
 class ConvergencePictureTest {
 

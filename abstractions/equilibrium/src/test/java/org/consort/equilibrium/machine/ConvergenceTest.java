@@ -15,7 +15,7 @@ import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
 import org.junit.jupiter.api.Test;
 
-/** How members converge on a reliable network, and how many messages and entries that takes. */
+/** Tests how members converge on a reliable network, and how many messages and log entries they need. */
 class ConvergenceTest {
 
     private static <T> List<Agreement<T>> open(Cluster cluster, String name, AgreementKind<T> kind) {
@@ -55,7 +55,8 @@ class ConvergenceTest {
         AgreementStatus<Double> before = level.get(1).status().orElseThrow();
 
         cluster.replace(0, next -> {
-            // The old version takes this proposal after its snapshot, and tells nobody.
+            // The old version accepts this proposal after its snapshot was taken, and cannot send it to any other
+            // member.
             old.isCut = true;
             load.get(0).propose(2.0);
             next.model.attach(shared);

@@ -53,7 +53,8 @@ class EquilibriumContractTest extends AbstractionContract {
 
     @Override
     protected ByteBuffer payload(SeededRandom random) {
-        // The number of an agreement is the index of the entry that opened it. These agreements are opened early.
+        // An agreement's ID is the index of the log entry that opened it. The agreements in this test are opened by
+        // early entries, so their IDs are small.
         long id = random.between(2, 6);
         return switch (random.below(16)) {
             case 0, 1 -> RequestCodec.open("average", AVERAGE);

@@ -221,7 +221,10 @@ class FreezeTest {
                 freeze -> assertTrue(freeze.isDone() && freeze.join().isRejected(AgreementError.NO_SUCH_AGREEMENT)));
     }
 
-    /** The first member proposes 1 and freezes, while the last one gets no messages. */
+    /**
+     * Starts a freeze that cannot complete, and returns its future. The first member proposes 1 and freezes while the
+     * last member is cut off from the network.
+     */
     private CompletableFuture<Outcome<Double>> stalledFreeze() {
         cluster.nodes.get(2).isCut = true;
         open(AVERAGE).propose(1.0);

@@ -23,7 +23,10 @@ import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Impossible requests are refused with a precise reason and change nothing. Hostile bytes do no harm. */
+/**
+ * Tests that invalid requests are rejected with a precise reason and change nothing, and that malformed messages do no
+ * harm.
+ */
 class RefusalsTest {
 
     private final Cluster cluster = new Cluster(3);

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * An unreliable network loses, repeats and reorders messages while members propose, crash, join, are partitioned and
- * have their state machines replaced. Each kind of agreement keeps its promise, and all members stop sending in the
- * end.
+ * have their state machines replaced. The test checks that the guarantees of each kind of agreement hold, and that all
+ * members eventually stop sending.
  */
 class UnreliableNetworkTest {
 

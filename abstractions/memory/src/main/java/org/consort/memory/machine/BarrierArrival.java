@@ -12,7 +12,9 @@ final class BarrierArrival {
     private Optional<BarrierCallers.Caller> caller = Optional.empty();
 
     /**
-     * @param index of the entry with which it arrived
+     * Creates the arrival of one party.
+     *
+     * @param index the index of the log entry with which the party arrived
      * @param token identifies the caller at its member
      */
     BarrierArrival(long index, MemberId member, long token) {
@@ -33,27 +35,27 @@ final class BarrierArrival {
         return token;
     }
 
-    /** The caller that waits at this node; not replicated. */
+    /** Sets the caller that waits for this arrival at this node. The caller is not part of the replicated state. */
     void caller(Optional<BarrierCallers.Caller> here) {
         caller = here;
     }
 
-    /** The party of the caller that still waits for it. */
+    /** Returns the party of the local caller, if that caller is still waiting for the barrier to open. */
     Optional<BarrierParty> party() {
         return caller.filter(waiting -> !waiting.future().isDone()).map(BarrierCallers.Caller::party);
     }
 
-    /** Whether a caller still waits for it. */
+    /** Returns true if a caller at this node is still waiting for the barrier to open. */
     boolean hasCaller() {
         return party().isPresent();
     }
 
-    /** Whether the caller has completed its future itself, for example by a timeout. */
+    /** Returns true if the caller has stopped waiting by completing its future itself, for example with a timeout. */
     boolean isGivenUp() {
         return caller.isPresent() && !hasCaller();
     }
 
-    /** Removes and returns the caller, to complete it once. */
+    /** Removes and returns the caller, so that its future is completed only once. */
     Optional<BarrierCallers.Caller> takeCaller() {
         Optional<BarrierCallers.Caller> taken = caller;
         caller = Optional.empty();

@@ -14,7 +14,11 @@ import org.consort.spi.memory.BarrierParty;
 /** The callers of this node that wait at barriers, or whose arrival is on its way to the log. Thread-safe. */
 final class BarrierCallers {
 
-    /** @param token identifies the caller in the entry with which it arrives */
+    /**
+     * One call that waits at a barrier.
+     *
+     * @param token identifies the caller in the log entry of its arrival
+     */
     record Caller(String barrier, long token, BarrierParty party, CompletableFuture<Outcome<BarrierResult>> future) {}
 
     private final AtomicLong tokens = new AtomicLong();
@@ -34,7 +38,7 @@ final class BarrierCallers {
         return Optional.ofNullable(byBarrier.get(barrier)).map(callers -> callers.get(token));
     }
 
-    /** The barrier does not count this caller, or no longer does. */
+    /** Removes a caller that the barrier has never counted or no longer counts. */
     void remove(Caller caller) {
         byBarrier.computeIfPresent(caller.barrier(), (name, callers) -> {
             callers.remove(caller.token());
@@ -42,10 +46,12 @@ final class BarrierCallers {
         });
     }
 
-    /** The tokens of callers that have given up, but that the barrier may still count. The latest come first. */
+    /**
+     * Returns the tokens of the callers that have stopped waiting but that the barrier may still count, newest first.
+     */
     List<Long> givenUp(String barrier) {
-        // This asks each future. A callback could keep a list, but the caller's own callbacks run first, and may arrive
-        // again.
+        // Poll each future instead of keeping a list in a completion callback. The caller's own callbacks would run
+        // before that callback, and may arrive at the barrier again.
         return byBarrier.getOrDefault(barrier, Map.of()).values().stream()
                 .filter(caller -> caller.future().isDone())
                 .map(Caller::token)

@@ -11,7 +11,7 @@ import org.consort.MemberId;
 import org.consort.memory.MemoryError;
 import org.consort.models.DeclinedException;
 
-/** The barriers, and the parties that wait at them. A barrier exists for as long as anybody waits at it. */
+/** The barriers, and the parties that wait at them. A barrier exists only while at least one party waits at it. */
 final class Barriers {
 
     /** One barrier. */
@@ -52,10 +52,11 @@ final class Barriers {
     }
 
     /**
-     * A party arrives.
+     * Registers the arrival of a party at a barrier.
      *
-     * @return all parties that pass, this one last; empty if it waits
-     * @throws DeclinedException if others wait for another number of parties, or too many wait
+     * @return all parties that pass the barrier, with the new arrival last; empty if the party has to wait
+     * @throws DeclinedException if the waiting parties expect a different number of parties, or too many parties are
+     *     waiting
      */
     List<BarrierArrival> arrive(String name, int parties, BarrierArrival arrival) {
         Barrier barrier = byName.get(name);
@@ -80,12 +81,12 @@ final class Barriers {
         return List.of();
     }
 
-    /** The barrier of this name, or a new one. */
+    /** Returns the barrier with this name, and creates it if it does not exist. */
     private Barrier admit(String name, int parties) {
         return byName.computeIfAbsent(name, n -> new Barrier(n, parties));
     }
 
-    /** Takes over a waiting party from a snapshot. */
+    /** Adds a waiting party that was read from a snapshot. */
     void adopt(String name, int parties, BarrierArrival arrival) {
         admit(name, parties).arrivals.add(arrival);
         waiting++;
@@ -108,7 +109,7 @@ final class Barriers {
         return barrier == null ? List.of() : remove(List.of(barrier), who);
     }
 
-    /** Removes the parties of members that are gone from all barriers. */
+    /** Removes the parties of departed members from all barriers. */
     void removeAll(Predicate<MemberId> gone) {
         remove(new ArrayList<>(byName.values()), arrival -> gone.test(arrival.member()));
     }

@@ -11,16 +11,16 @@ import java.util.function.LongSupplier;
 
 /**
  * The chunks of all regions as they were when a snapshot was taken, numbered consecutively. One thread writes them out
- * while the group's thread continues to change the regions. Before a chunk changes that was not written out yet, the
- * region copies it. The old chunk is written out next, since only the snapshot still holds it. Chunks that were written
- * out are no longer held.
+ * while the group's thread continues to change the regions. Before a region changes a chunk that has not been written
+ * out yet, it copies the chunk. The old chunk is then written out next, because only the snapshot still refers to it. A
+ * chunk is released as soon as it has been written out.
  *
- * <p>If chunks change faster than they can be written out, old chunks may take more memory than allowed. Then the
- * snapshot is given up, so that the member does not run out of memory.
+ * <p>If chunks change faster than they can be written out, old chunks may take more memory than allowed. The snapshot
+ * is then aborted, so that the member does not run out of memory.
  */
 final class FrozenChunks {
 
-    /** No chunk is left to write. */
+    /** The result of {@code next} when no chunk is left to write. */
     static final int NO_MORE = -1;
 
     private final List<RegionBytes> regions;
@@ -40,7 +40,9 @@ final class FrozenChunks {
      */
     record Room(LongSupplier allocatedBytes, AtomicLong heldBytes, long limitBytes) {}
 
-    /** Freezes the regions until this object is closed. Group's thread. */
+    /**
+     * Freezes the regions' current chunks until the returned object is closed. Must be called on the group's thread.
+     */
     static FrozenChunks of(List<RegionBytes> regions, Room room) {
         FrozenChunks frozen = new FrozenChunks(regions, room);
         int first = 0;
@@ -58,7 +60,10 @@ final class FrozenChunks {
                 regions.stream().mapToInt(RegionBytes::chunkCount).sum());
     }
 
-    /** Whether a chunk must not change: then its region continues with a copy. Group's thread. */
+    /**
+     * Returns true if the snapshot still needs this chunk unchanged, in which case the region must continue with a
+     * copy. Must be called on the group's thread.
+     */
     boolean keeps(int number, long[] chunk) {
         if (givenUp || closed || chunks.get(number) != chunk) {
             return false;
@@ -90,7 +95,7 @@ final class FrozenChunks {
     /**
      * Puts the next chunk into a buffer, and returns its number. Called by the thread that writes the snapshot.
      *
-     * @throws IOException if the snapshot was given up
+     * @throws IOException if the snapshot was aborted
      */
     int next(LongBuffer into) throws IOException {
         for (Integer number = replaced.poll(); number != null; number = replaced.poll()) {
@@ -114,7 +119,7 @@ final class FrozenChunks {
             return false;
         }
         into.put(chunk);
-        // From now on, its region may write to it.
+        // The chunk has been copied out, so its region may modify it in place from now on.
         chunks.set(number, null);
         check();
         return true;
@@ -127,7 +132,7 @@ final class FrozenChunks {
         }
     }
 
-    /** Ends the snapshot: the regions no longer copy chunks for it. Any thread. */
+    /** Ends the snapshot, so that the regions no longer copy chunks for it. May be called on any thread. */
     void close() {
         regions.forEach(region -> region.thaw(this));
         closed = true;

@@ -11,13 +11,13 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this node knows about the parties of barriers, over all incarnations of its member. It is not replicated. It
- * outlives the bundle, so it uses none of the bundle's classes. A barrier's key is its name and its number of parties.
- * Group's thread.
+ * Records which members took part in each barrier that this node has passed, across all of its incarnations. A barrier
+ * is identified by its name and its number of parties. The data is not replicated. It survives an update of this
+ * bundle, so it uses none of the bundle's classes. Accessed only on the group's thread.
  */
 final class KnownParties {
 
-    /** The parties of older barriers become unknown again. */
+    /** The maximum number of barriers whose parties are remembered. Beyond it, the oldest barrier is forgotten. */
     static final int MAX_BARRIERS = 1024;
 
     /**
@@ -29,7 +29,7 @@ final class KnownParties {
     private volatile AtomicReference<@Nullable View> view = new AtomicReference<>();
     private volatile AtomicReference<@Nullable MemberId> departed = new AtomicReference<>();
 
-    /** Continues with what earlier versions of the bundle knew. */
+    /** Takes over the data that earlier versions of the bundle have recorded. */
     @SuppressWarnings("unchecked")
     void attach(Map<String, Object> shared) {
         intact = (Map<Map.Entry<String, Integer>, List<MemberId>>) shared.computeIfAbsent("intact", key -> intact);
@@ -37,7 +37,10 @@ final class KnownParties {
         departed = (AtomicReference<@Nullable MemberId>) shared.computeIfAbsent("departed", key -> departed);
     }
 
-    /** This node is a member of a view. */
+    /**
+     * Processes a new view that contains this node: records a member that has left, and forgets the barriers that have
+     * lost a member.
+     */
     void enter(View next) {
         Optional.ofNullable(view.getAndSet(next)).stream()
                 .flatMap(before -> before.members().stream())
@@ -53,7 +56,7 @@ final class KnownParties {
         return Optional.ofNullable(departed.get());
     }
 
-    /** These parties have passed a barrier, and one of them is at this node. */
+    /** Records the parties that have passed a barrier. One of them must be at this node. */
     void passed(String barrier, List<MemberId> parties) {
         forget(barrier, parties.size());
         intact.put(

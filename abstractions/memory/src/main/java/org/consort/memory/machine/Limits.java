@@ -12,7 +12,7 @@ final class Limits {
     /** Maximum total size of all regions, whatever is configured. */
     static final long ALL_BYTES = RegionInfo.MAX_SIZE_BYTES;
 
-    /** Maximum size of an entry: twice that of a session's write set. */
+    /** Maximum size of a log entry, which is twice the maximum size of a session's write set. */
     static final int ENTRY_BYTES = 2 * Session.MAX_WRITE_SET_BYTES;
 
     /** Maximum number of parties that wait at barriers. */

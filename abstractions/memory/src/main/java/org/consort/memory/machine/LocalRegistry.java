@@ -5,8 +5,8 @@ import org.consort.models.PendingCallers;
 import org.consort.spi.memory.ReleasedWrites;
 
 /**
- * What this node keeps across the incarnations of its member: the serving state machine, publications of sessions,
- * callers that wait at barriers, and watches. Thread-safe.
+ * Holds the local state that this node keeps across its incarnations: the serving state machine, the sessions' pending
+ * writes, the callers that wait at barriers, and the watches. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounters> {
 
@@ -19,7 +19,10 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
         super(new MemoryCounters());
     }
 
-    /** Readers that still use the previous state are notified, unless the next state machine has taken it over. */
+    /**
+     * Closes the regions of the replaced state machine, so that readers that still use them notice the change. Does
+     * nothing if the new state machine has taken over the same state.
+     */
     @Override
     protected void replaced(MemoryStateMachine machine) {
         if (serving().orElseThrow().state() != machine.state()) {
@@ -28,8 +31,9 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
     }
 
     /**
-     * Called while this node reads another state. The last state stays readable until the new one is complete, unless
-     * both would take more than a quarter of the heap.
+     * Frees the regions of the previous state if memory is short while this node reads a new state from a snapshot. The
+     * previous state stays readable until the new state is complete, unless the two together would take more than a
+     * quarter of the heap.
      *
      * @param comingBytes memory that the new state takes so far
      * @param heapBytes maximum heap size of this JVM
@@ -51,7 +55,7 @@ final class LocalRegistry extends ModelRegistry<MemoryStateMachine, MemoryCounte
         return publications;
     }
 
-    /** Settles a publication, if it is not settled yet. */
+    /** Reports the final fate of a session's pending writes, unless it has already been reported. */
     void settle(long token, ReleasedWrites.Fate fate) {
         publications.take(token).ifPresent(publication -> publication.settle(fate));
     }

@@ -36,7 +36,7 @@ import org.consort.spi.model.Model;
  */
 final class MemoryApi implements Memory, MemoryBackend {
 
-    /** In place of a configured limit. */
+    /** The value of {@code limitBytes} if no limit is configured. The limit is then derived from the memory budget. */
     static final long FROM_BUDGET = -1;
 
     private static final MemoryState NOTHING_YET = new MemoryState();
@@ -102,12 +102,13 @@ final class MemoryApi implements Memory, MemoryBackend {
         CompletableFuture<Outcome<BarrierResult>> passed = at.get().context().future();
         BarrierCallers callers = registry.barrierCallers();
         BarrierCallers.Caller caller = callers.add(name, party, passed);
-        // A party that gives up and arrives again must not count twice. Its withdrawal may come later than this entry.
+        // Include the earlier arrivals whose callers have stopped waiting. Their withdrawal may reach the log after
+        // this entry, and a party that arrives again must not be counted twice.
         at.get()
                 .context()
                 .submit(RequestCodec.arrive(caller.token(), name, parties, callers.givenUp(name)), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
-                    // If the request waits, the state machine has taken over the caller.
+                    // If the party has to wait, the state machine completes the caller's future later.
                     if (!Responses.isWaiting(outcome)) {
                         callers.remove(caller);
                         passed.complete(ResponseCodec.passage(outcome));
@@ -204,7 +205,8 @@ final class MemoryApi implements Memory, MemoryBackend {
                 .context()
                 .submit(RequestCodec.write(token, publication), Delivery.ATOMIC)
                 .thenApply(outcome -> {
-                    // If this member has applied the entry, the state machine has already settled the publication.
+                    // This has no effect if this member has applied the entry, because the state machine has then
+                    // already settled the writes.
                     registry.settle(
                             token,
                             outcome instanceof Outcome.NotExecuted
@@ -223,8 +225,8 @@ final class MemoryApi implements Memory, MemoryBackend {
     }
 
     /**
-     * Rejects a call that comes before the first incarnation serves. An incarnation that has ended rejects calls
-     * itself.
+     * Rejects a call that is made before the first incarnation serves requests. An incarnation that has ended rejects
+     * calls itself.
      */
     private <T> CompletableFuture<Outcome<T>> notYet() {
         return CompletableFuture.completedFuture(Model.notJoined(group));

@@ -39,7 +39,8 @@ final class MemoryModel implements Model {
     public Map<String, Object> detach() {
         Map<String, Object> results = Map.of(
                 "regions", Map.copyOf(api.regions()), "statistics", api.statistics(), "position", api.position());
-        // Sessions no longer read from here: they ask the API again, and so find the next version.
+        // Close the regions, so that sessions stop reading them, ask the API again, and find the next version of the
+        // bundle.
         registry.serving().ifPresent(machine -> machine.state().regions().close());
         return results;
     }

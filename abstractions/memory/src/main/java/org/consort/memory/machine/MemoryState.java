@@ -11,17 +11,17 @@ final class MemoryState {
         return regions;
     }
 
-    /** Only for the group's thread. */
+    /** Returns the barriers. Only the group's thread may access them. */
     Barriers barriers() {
         return barriers;
     }
 
-    /** The index of the last entry that was applied. Any thread. */
+    /** Returns the index of the last entry that was applied. May be called on any thread. */
     long index() {
         return index;
     }
 
-    /** The epoch of that entry. */
+    /** Returns the epoch of the last entry that was applied. */
     long epoch() {
         return epoch;
     }

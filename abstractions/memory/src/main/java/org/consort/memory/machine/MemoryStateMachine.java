@@ -25,7 +25,10 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 
-/** Applies the entries of the log, the same at every member. Each request is executed completely or not at all. */
+/**
+ * Applies the entries of the log to the shared memory, in the same way at every member. Each request is executed
+ * completely or not at all.
+ */
 final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
 
     private final LocalRegistry registry;
@@ -40,12 +43,15 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         this.lossDetector = new PartyLossDetector(context, self(), registry.knownParties());
     }
 
-    /** The current state. Any thread, but only the group's thread may use its barriers. */
+    /**
+     * Returns the current state. May be called on any thread, but only the group's thread may access the state's
+     * barriers.
+     */
     MemoryState state() {
         return state;
     }
 
-    /** Whether it has applied its last entry. Any thread. */
+    /** Returns true if this state machine has stopped and will apply no more entries. May be called on any thread. */
     boolean isStopped() {
         return stopped;
     }
@@ -88,13 +94,14 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
             WriteOperation operation = WriteOperation.read(in, state.regions());
             long before = operation.write();
             fate = ReleasedWrites.Fate.APPLIED;
-            // Before it looks for watches: one that is added now begins either before this entry or after it.
+            // Advance the position before looking for watches, so that a concurrently added watch either receives this
+            // entry or begins after it.
             state.at(entry.epoch(), entry.index());
             registry.watchers().wrote(this, entry.index(), operation);
             return entry.isLocal() && operation.isAnswered() ? Responses.number(before) : NOTHING;
         } finally {
-            // Settle it before the next entry is written: a session that reads its own write must not miss later
-            // writes.
+            // Settle the session's pending writes before the next entry is applied. Otherwise the session would keep
+            // reading its own pending write and miss later writes.
             if (entry.isLocal()) {
                 registry.settle(token, fate);
             }
@@ -202,7 +209,8 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
         String name = Names.read(in);
         long index = in.getLong();
         in.atEnd();
-        // Don't check whether a caller waits: only one member knows that, and it is the one that sent the entry.
+        // Do not check whether a caller still waits. That information is not replicated, and only the sender of this
+        // entry has it.
         removeOwn(entry, name, arrival -> arrival.index() == index);
         return NOTHING;
     }
@@ -325,8 +333,8 @@ final class MemoryStateMachine extends ModelStateMachine<MemoryState> {
     }
 
     /**
-     * Withdraws this same member from the barriers where no caller of it waits any more. If it waited there before its
-     * bundle was updated, its callers already got the reply {@code Unknown}.
+     * Withdraws this member's arrivals for which no caller waits any more. If the member was waiting at a barrier
+     * before its bundle was updated, its callers have already received the outcome {@code Unknown}.
      */
     private void abandonOwn() {
         for (Barriers.Barrier barrier : state.barriers().all()) {

@@ -18,16 +18,24 @@ import org.consort.spi.model.StateMachineContext;
  * Withdraws this member's arrivals from barriers that have lost a party. The decision is local, but the withdrawal is a
  * log entry. So a caller either passes or is rejected, and a barrier never opens with a rejected party.
  *
- * <p>Parties are anonymous, so this detector can't be both complete and accurate. It is complete: unless all known
- * parties of a barrier are still members, each departure is reported to each waiting party. The party thereby
- * acknowledges it, as with {@code MPI_Comm_failure_ack} in ULFM (Bland et al., 2013). Group's thread.
+ * <p>Parties are anonymous, so this detector can't be both complete and accurate. It is complete, at the price of false
+ * alarms: each departure of a member is reported to each waiting party, unless the barrier's parties are known and all
+ * of them are still members. The report counts as the party's acknowledgement of the departure, as with
+ * {@code MPI_Comm_failure_ack} in ULFM (Bland et al., 2013). Runs on the group's thread.
  */
 final class PartyLossDetector {
 
-    /** How long a barrier may take to open after a departure, if its parties are unknown. */
+    /**
+     * The time that a barrier with unknown parties may take to open after a member has left, before its waiting callers
+     * are rejected.
+     */
     static final int GRACE_SECONDS = 5;
 
-    /** @param departed the last member that had left when the arrival was withdrawn */
+    /**
+     * The reason for withdrawing an arrival, and the rejection that its caller will receive.
+     *
+     * @param departed the last member that had left when the arrival was withdrawn
+     */
     record Loss(MemberId departed, Outcome<BarrierResult> rejection) {}
 
     private final StateMachineContext context;
@@ -35,8 +43,8 @@ final class PartyLossDetector {
     private final KnownParties known;
     private final Map<BarrierArrival, Loss> losses = new LinkedHashMap<>();
     /**
-     * The seconds until the next check of each barrier in doubt. They outlast an arrival, so a caller with a shorter
-     * timeout is told too.
+     * The seconds until the next check of each barrier that may have lost a party. The countdown continues across
+     * arrivals, so a caller that retries with a shorter timeout is notified too.
      */
     private final Map<String, Integer> graces = new LinkedHashMap<>();
 
@@ -48,7 +56,10 @@ final class PartyLossDetector {
         this.known = known;
     }
 
-    /** Enters a view. The barriers still have the arrivals of the members that have left. */
+    /**
+     * Processes a new view, and withdraws this member's arrivals from the barriers that have lost a party. The barriers
+     * must still contain the arrivals of the members that have left.
+     */
     void enter(View view, Collection<Barriers.Barrier> barriers) {
         if (!view.contains(self)) {
             return;
@@ -72,16 +83,19 @@ final class PartyLossDetector {
                 .forEach(barrier -> waits(barrier.name(), barrier.parties()));
     }
 
-    /** A party of this member waits. */
+    /**
+     * Starts the grace period if the barrier may have lost a party. Called when a party of this member is waiting at
+     * the barrier.
+     */
     void waits(String barrier, int parties) {
         if (isInDoubt(barrier, parties)) {
-            // A timer that is already set expires in less than a second.
+            // Add one second if the timer is already running, because it then fires in less than a second.
             graces.putIfAbsent(barrier, GRACE_SECONDS + (isTimerSet ? 1 : 0));
             setTimer();
         }
     }
 
-    /** A barrier has opened for these parties. */
+    /** Records the parties for which a barrier has opened. */
     void passed(String barrier, List<BarrierArrival> arrivals) {
         graces.remove(barrier);
         List<MemberId> parties = arrivals.stream().map(BarrierArrival::member).toList();
@@ -92,12 +106,15 @@ final class PartyLossDetector {
         }
     }
 
-    /** An arrival no longer waits. Returns the loss for which its withdrawal was submitted, if any. */
+    /** Forgets an arrival that no longer waits. Returns the loss for which its withdrawal was submitted, if any. */
     Optional<Loss> remove(BarrierArrival arrival) {
         return Optional.ofNullable(losses.remove(arrival));
     }
 
-    /** The timer has expired. */
+    /**
+     * Counts down the grace periods by one second, and rejects the callers at the barriers whose grace period has
+     * ended.
+     */
     void alarm(Collection<Barriers.Barrier> barriers) {
         isTimerSet = false;
         graces.replaceAll((barrier, seconds) -> seconds - 1);

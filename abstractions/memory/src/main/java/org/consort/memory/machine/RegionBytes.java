@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * The bytes of a region in chunks of 64 KiB, which are allocated when something is written to them. The group's thread
  * writes; any thread reads, without a lock.
  *
- * <p>The region has a stamp, which is even between two entries and odd while an entry is being written. It tells a
- * reader whether everything that it saw belongs to one log position (a sequence lock: Lameter 2005; Boehm 2012 on what
- * it needs from a memory model). Words are written with release and read with acquire semantics, in the order of the
- * log, and the stamp is written before and after them. So a reader that has seen a byte of an entry also sees the stamp
- * of the entry's beginning, and all earlier entries. An entry that writes to several regions makes all their stamps odd
- * before it writes the first byte.
+ * <p>The region has a stamp, which is even between two entries and odd while an entry is being written. A reader uses
+ * the stamp to check whether all bytes that it read belong to one log position (a sequence lock: Lameter 2005; Boehm
+ * 2012 on what it needs from a memory model). Words are written with release and read with acquire semantics, in the
+ * order of the log, and the stamp is written before and after them. So a reader that has seen a byte of an entry also
+ * sees the stamp of the entry's beginning, and all earlier entries. An entry that writes to several regions makes all
+ * their stamps odd before it writes the first byte.
  *
- * <p>A snapshot copies the table of chunks. The first write to a chunk after that copies the chunk, unless it was
- * already written out ({@link FrozenChunks}).
+ * <p>A snapshot copies the table of chunks. The first later write to a chunk copies the chunk, unless the snapshot has
+ * already written it out ({@link FrozenChunks}).
  */
 final class RegionBytes implements RegionView {
 
@@ -42,7 +42,9 @@ final class RegionBytes implements RegionView {
         }
     }
 
-    /** A snapshot that has the chunks of this region. In the snapshot, their numbers start at {@code first}. */
+    /**
+     * A snapshot that shares the chunks of this region. In the snapshot, the chunks are numbered from {@code first} on.
+     */
     private record Share(FrozenChunks snapshot, int first) {}
 
     private final String name;
@@ -54,7 +56,7 @@ final class RegionBytes implements RegionView {
     private int shares;
     private final AtomicLong allocatedBytes = new AtomicLong();
 
-    @SuppressWarnings("UnusedVariable") // By its handle.
+    @SuppressWarnings("UnusedVariable") // Accessed only through the VarHandle STAMP.
     private long stamp;
 
     RegionBytes(String name, long id, long sizeBytes) {
@@ -101,38 +103,42 @@ final class RegionBytes implements RegionView {
         return (seen & 1) == 0 && (long) STAMP.getAcquire(this) == seen;
     }
 
-    // The group's thread.
+    // The following methods run on the group's thread.
 
-    /** Called before an entry is written. */
+    /** Makes the stamp odd, to signal to readers that an entry is being written. */
     void begin() {
         STAMP.setRelease(this, (long) STAMP.get(this) + 1);
     }
 
-    /** Called after the entry was written. */
+    /** Makes the stamp even again, to signal to readers that the entry has been written. */
     void end() {
         STAMP.setRelease(this, (long) STAMP.get(this) + 1);
     }
 
-    /** Called after an entry of one word was written, which becomes visible all at once. */
+    /**
+     * Advances the stamp after an entry that wrote only one word. Such a write is atomic, so the stamp never has to be
+     * odd.
+     */
     void wrote() {
         STAMP.setRelease(this, (long) STAMP.get(this) + 2);
     }
 
-    /** The region is no longer valid. Releases its bytes, even if readers still hold this object. */
+    /** Invalidates the region and frees its bytes, even if readers still hold this object. */
     void close() {
         STAMP.setRelease(this, ENDED);
         allocatedBytes.set(0);
         for (int number = 0; number < chunks.length; number++) {
             long[] chunk = chunks[number];
             if (chunk != null) {
-                // From now on, only snapshots that still need the chunk hold it.
+                // Called for its side effect: the snapshots that still need this chunk must account for its memory from
+                // now on.
                 isKept(number, chunk);
             }
             CHUNK.setRelease(chunks, number, (long[]) null);
         }
     }
 
-    /** Writes bytes from this position of a little-endian buffer. */
+    /** Copies {@code length} bytes into the region, starting from the given position in a little-endian buffer. */
     void write(long offset, ByteBuffer from, int position, int length) {
         long end = offset + length;
         int source = position;
@@ -145,7 +151,7 @@ final class RegionBytes implements RegionView {
         }
     }
 
-    /** Writes bytes of one word. */
+    /** Writes the low {@code count} bytes of {@code bits}. The target bytes must lie within one word. */
     void write(long offset, int count, long bits) {
         long[] chunk = own((int) (offset >>> CHUNK_SHIFT + 3));
         int at = (int) (offset >>> 3) & CHUNK_WORDS - 1;
@@ -154,7 +160,7 @@ final class RegionBytes implements RegionView {
         WORD.setRelease(chunk, at, chunk[at] & ~mask | bits << shift & mask);
     }
 
-    /** Bytes of one word. */
+    /** Returns {@code count} bytes at the offset as a little-endian number. The bytes must lie within one word. */
     long bits(long offset, int count) {
         return word(offset >>> 3) >>> (offset & 7) * 8 & -1L >>> Long.SIZE - 8 * count;
     }
@@ -201,8 +207,8 @@ final class RegionBytes implements RegionView {
     }
 
     /**
-     * Gives the current chunks to a snapshot, which numbers them from {@code first} on. They do not change until
-     * {@link #thaw}, or until the snapshot has written them out.
+     * Gives the current chunks to a snapshot, which numbers them from {@code first} on. The chunks are not modified
+     * until {@link #thaw}, or until the snapshot has written them out.
      */
     void freeze(FrozenChunks snapshot, int first, AtomicReferenceArray<long[]> into) {
         shares++;
@@ -212,7 +218,7 @@ final class RegionBytes implements RegionView {
         snapshots.add(new Share(snapshot, first));
     }
 
-    /** The snapshot no longer needs any chunks. Any thread. */
+    /** Stops preserving chunks for a snapshot that no longer needs them. May be called on any thread. */
     void thaw(FrozenChunks snapshot) {
         snapshots.removeIf(share -> share.snapshot() == snapshot);
     }
@@ -222,7 +228,7 @@ final class RegionBytes implements RegionView {
         return chunks[number] != null;
     }
 
-    /** Takes over a chunk from a snapshot. Called before other threads see this region. */
+    /** Installs a chunk that was read from a snapshot. Must be called before other threads can see this region. */
     void adopt(int number, long[] chunk) {
         chunks[number] = chunk;
         allocatedBytes.addAndGet((long) chunk.length * Long.BYTES);

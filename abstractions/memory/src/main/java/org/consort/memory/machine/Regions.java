@@ -11,7 +11,10 @@ import org.consort.memory.MemoryError;
 import org.consort.models.DeclinedException;
 import org.jspecify.annotations.Nullable;
 
-/** The regions: by id for entries, on the group's thread; by name for any thread. */
+/**
+ * The memory regions of a group. The group's thread looks them up by ID when it applies entries, and any thread may
+ * look them up by name.
+ */
 final class Regions {
 
     private final Map<Long, RegionBytes> byId = new HashMap<>();
@@ -19,12 +22,12 @@ final class Regions {
     private final AtomicLong heldBytes = new AtomicLong();
     private long sizeBytes;
 
-    /** All regions, by name. Any thread. */
+    /** Returns all regions by name. May be called on any thread. */
     Map<String, RegionBytes> byName() {
         return Collections.unmodifiableMap(byName);
     }
 
-    /** The region of this name; null if there is none. Any thread. */
+    /** Returns the region with this name, or null if there is none. May be called on any thread. */
     @Nullable
     RegionBytes get(String name) {
         return byName.get(name);
@@ -47,15 +50,15 @@ final class Regions {
         return heldBytes;
     }
 
-    /** The memory that the regions take. Any thread. */
+    /** Returns the memory that the regions take. May be called on any thread. */
     long allocatedBytes() {
         return byName.values().stream().mapToLong(RegionBytes::allocatedBytes).sum();
     }
 
     /**
-     * The region that an entry names.
+     * Returns the region with the ID that a log entry specifies.
      *
-     * @throws DeclinedException if it no longer exists
+     * @throws DeclinedException if the region no longer exists
      */
     RegionBytes find(long id) {
         RegionBytes found = byId.get(id);
@@ -68,7 +71,7 @@ final class Regions {
     }
 
     /**
-     * The region of this name.
+     * Returns the region with this name.
      *
      * @throws DeclinedException if there is none
      */
@@ -95,7 +98,10 @@ final class Regions {
         region.close();
     }
 
-    /** Called when another state has replaced this one. Any thread, once the group's thread no longer writes. */
+    /**
+     * Closes all regions after another state has replaced this state. May be called on any thread once the group's
+     * thread has stopped writing to them.
+     */
     void close() {
         byName.values().forEach(RegionBytes::close);
     }

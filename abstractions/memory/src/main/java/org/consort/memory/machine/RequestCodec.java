@@ -27,7 +27,10 @@ final class RequestCodec {
 
     private RequestCodec() {}
 
-    /** Writes runs, region by region, and an atomic operation after them. */
+    /**
+     * Encodes a write request: the written byte ranges, grouped by region, followed by the atomic operation if there is
+     * one.
+     */
     static ByteBuffer write(long token, ReleasedWrites publication) {
         return write(token, publication.runs(), publication.atomic());
     }
@@ -70,7 +73,7 @@ final class RequestCodec {
     }
 
     /**
-     * Creates a region.
+     * Encodes a request to create a region.
      *
      * @param limitBytes maximum total size of all regions, as configured at the member that sends the request
      */
@@ -85,7 +88,12 @@ final class RequestCodec {
         return Names.write(new ByteWriter(1 + NAME).putByte(DROP), region).buffer();
     }
 
-    /** @param givenUp the tokens of earlier arrivals of this member that no longer count */
+    /**
+     * Encodes the arrival of a party at a barrier.
+     *
+     * @param givenUp the tokens of this member's earlier arrivals whose callers have stopped waiting, and which must no
+     *     longer be counted
+     */
     static ByteBuffer arrive(long token, String barrier, int parties, List<Long> givenUp) {
         ByteWriter out = Names.write(
                         new ByteWriter(1 + NAME + 2 * Integer.BYTES + (1 + givenUp.size()) * Long.BYTES)
@@ -102,7 +110,7 @@ final class RequestCodec {
         return Names.write(new ByteWriter(1 + NAME).putByte(WITHDRAW), barrier).buffer();
     }
 
-    /** Removes the sender's arrival with this index. */
+    /** Encodes a request to remove the sender's arrival that has the given log index. */
     static ByteBuffer abandon(String barrier, long arrival) {
         return Names.write(new ByteWriter(1 + NAME + Long.BYTES).putByte(ABANDON), barrier)
                 .putLong(arrival)

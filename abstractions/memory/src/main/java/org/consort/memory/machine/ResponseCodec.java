@@ -6,24 +6,24 @@ import org.consort.memory.BarrierResult;
 import org.consort.memory.MemoryError;
 import org.consort.models.Responses;
 
-/** The responses of this model, and the outcomes that users get for them; see {@link Responses}. */
+/** Decodes this model's responses into the outcomes that callers receive; see {@link Responses}. */
 final class ResponseCodec {
 
     private static final MemoryError[] ERRORS = MemoryError.values();
 
     private ResponseCodec() {}
 
-    /** The outcome with the index of the entry. */
+    /** Converts a response into an outcome whose value is the log index of the entry. */
     static Outcome<Long> index(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> receipt.index());
     }
 
-    /** The outcome with the number in the response, or 0. */
+    /** Converts a response into an outcome whose value is the number in the response, or 0 if the response is empty. */
     static Outcome<Long> number(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(outcome, ERRORS, (receipt, in) -> in.hasRemaining() ? in.getLong() : 0L);
     }
 
-    /** The outcome for the party that arrived last at a barrier. */
+    /** Converts a response into the outcome for the party that arrived last at a barrier and so opened it. */
     static Outcome<BarrierResult> passage(Outcome<ByteBuffer> outcome) {
         return Responses.outcome(
                 outcome, ERRORS, (receipt, in) -> new BarrierResult(receipt.index(), (int) in.getLong()));

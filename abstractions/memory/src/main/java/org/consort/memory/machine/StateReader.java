@@ -28,7 +28,11 @@ final class StateReader {
     private long taken;
     private final byte[] bytes = new byte[(int) RegionBytes.CHUNK_BYTES];
 
-    /** @param progress called from time to time with the memory that the state takes so far, in bytes */
+    /**
+     * Creates a reader for one snapshot.
+     *
+     * @param progress called periodically with the memory that the state takes so far, in bytes
+     */
     StateReader(ByteStreamReader in, LongConsumer progress) {
         this.progress = progress;
         this.in = in;
@@ -87,7 +91,10 @@ final class StateReader {
         }
     }
 
-    /** Chunks are numbered consecutively, from the first region to the last, and come in any order. */
+    /**
+     * Reads the chunks of all regions. They are numbered consecutively from the first region to the last, and may
+     * appear in any order.
+     */
     private void readChunks(List<RegionBytes> regions) throws IOException {
         TreeMap<Integer, RegionBytes> firsts = new TreeMap<>();
         int count = 0;

@@ -13,9 +13,9 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes the state as of one log position, while the log continues. Names and barriers are captured at once. Of the
- * bytes, only the tables of chunks are copied; a region copies a chunk before it changes it. Chunks are written in any
- * order. {@link StateReader} reads the snapshot.
+ * Writes the state as of one log position, while the log continues. Region names and barriers are captured immediately.
+ * The regions' contents are not copied, only their tables of chunks; a region copies a chunk before it changes it.
+ * Chunks are written in any order. {@link StateReader} reads the snapshot.
  */
 final class StateSnapshot implements Snapshot {
 
@@ -27,7 +27,7 @@ final class StateSnapshot implements Snapshot {
 
     StateSnapshot(MemoryState state, long heapBytes) {
         Regions regions = state.regions();
-        // Half of the memory that the regions leave free, for all snapshots together.
+        // All snapshots together may use half of the memory that the regions leave free.
         long limitBytes = (heapBytes + regions.allocatedBytes()) / 2;
         this.source = state;
         this.head = head(state);
@@ -35,7 +35,10 @@ final class StateSnapshot implements Snapshot {
                 regions.all(), new FrozenChunks.Room(regions::allocatedBytes, regions.heldBytes(), limitBytes));
     }
 
-    /** The state that it was taken from. Unlike the snapshot, that follows the log. */
+    /**
+     * Returns the live state from which this snapshot was taken. Unlike the snapshot, the live state changes as further
+     * entries are applied.
+     */
     MemoryState source() {
         return source;
     }

@@ -13,12 +13,13 @@ import org.consort.memory.RegionWatch;
 import org.consort.spi.model.WatchCursor;
 
 /**
- * One registration. The group's thread puts events into a bounded queue, and the callback thread delivers them to the
- * listener. When the queue is full, further events are counted as missed until there is room again.
+ * One registered watch and its listener. The group's thread puts events into a bounded queue, and the callback thread
+ * delivers them to the listener. When the queue is full, further events are counted as missed until there is room
+ * again.
  */
 final class Watcher {
 
-    /** Maximum size of the queue in bytes, with {@link #EVENT_BYTES} for each entry. */
+    /** Maximum size of the queue in bytes. Each event counts {@link #EVENT_BYTES} in addition to its data. */
     static final long QUEUE_BYTES = 4L << 20;
 
     static final int EVENT_BYTES = 128;
@@ -26,9 +27,9 @@ final class Watcher {
     private static final int BATCH_SIZE = 256;
 
     /**
-     * Something to report to the listener.
+     * An event to report to the listener.
      *
-     * @param index up to which the listener knows everything after this event
+     * @param index the log index up to which the listener is up to date after this event
      */
     private record Event(Kind kind, long index, List<MemoryEvent> changes, long bytes) {}
 
@@ -49,10 +50,16 @@ final class Watcher {
     private final AtomicBoolean awake = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** The last index that was missed; 0 if the previous event was not missed. Group's thread. */
+    /**
+     * The log index of the last event that was dropped because the queue was full, or 0 if there is no unreported gap.
+     * Accessed only on the group's thread.
+     */
     private long missed;
 
-    /** The changes of the entry that is applied, and their size. Group's thread. */
+    /**
+     * The changes collected so far for the entry that is being applied and, below, their size. Accessed only on the
+     * group's thread.
+     */
     private List<MemoryEvent> gathered = new ArrayList<>(1);
 
     private long gatheredBytes;
@@ -63,7 +70,7 @@ final class Watcher {
         this.registry = registry;
     }
 
-    /** The first byte after the range. */
+    /** Returns the offset of the first byte after the watched range. */
     long end() {
         return watch.length() > Long.MAX_VALUE - watch.offset() ? Long.MAX_VALUE : watch.offset() + watch.length();
     }
@@ -74,24 +81,27 @@ final class Watcher {
     }
 
     /**
-     * A state machine starts to serve, with everything up to this index.
+     * Called when a state machine starts to serve with a state that contains all entries up to {@code index}.
      *
-     * @param isOther whether the state comes from another timeline of the group: earlier events may differ, regardless
-     *     of their index
+     * @param isOther whether the state comes from another timeline of the group, in which case the events already
+     *     reported may not match it, whatever their index
      */
     void begin(MemoryStateMachine machine, long index, boolean isOther) {
-        // A watch that has already reported something may have missed events before the state that this state machine
-        // has adopted.
+        // If the watch has already started, it may have missed events between its position and the state that this
+        // state machine has adopted.
         if (watch.notifiedIndex() >= 0) {
             queue.add(new Event(isOther ? Kind.MISSED : Kind.BEGAN, index, List.of(), 0));
         }
         WatchCursor.of(watch).startAt(index);
-        // A callback that was scheduled in the previous incarnation may never run.
+        // Always schedule a new callback, because a callback that was scheduled in the previous incarnation may never
+        // run.
         awake.set(true);
         machine.context().callback(() -> drainEvents(machine));
     }
 
-    /** Up to this index there are no more events than those already in the queue. */
+    /**
+     * Queues a marker that advances the watch to this index, once the events already in the queue have been delivered.
+     */
     void reached(MemoryStateMachine machine, long index) {
         reportMissed(machine);
         add(machine, new Event(Kind.REACHED, index, List.of(), 0));
@@ -108,7 +118,8 @@ final class Watcher {
         boolean isFull = queuedBytes.get() + event.bytes() > QUEUE_BYTES && queuedBytes.get() > 0;
         if (isFull) {
             if (missed == 0) {
-                // No later write may come that would report the gap.
+                // Queue a marker that triggers the report of the gap, because there may be no later write to trigger
+                // it.
                 add(machine, new Event(Kind.OVERFLOWED, event.index(), List.of(), 0));
             }
             missed = event.index();
@@ -139,7 +150,8 @@ final class Watcher {
 
     private void drainEvents(MemoryStateMachine machine) {
         awake.set(false);
-        // The next state machine begins after the events of this one, so report all of them first.
+        // If this state machine has stopped or was replaced, deliver all its events now, before those of the next state
+        // machine.
         int most = registry.serving().filter(machine::equals).isPresent() && !machine.isStopped()
                 ? BATCH_SIZE
                 : Integer.MAX_VALUE;
@@ -154,7 +166,8 @@ final class Watcher {
             }
             wake(machine);
         } catch (Throwable e) {
-            // The event was delivered. The exception, which the host reports, does not lose the events that follow.
+            // The event counts as delivered. Schedule another callback before rethrowing the exception to the host, so
+            // that the remaining events are not lost.
             wake(machine);
             throw e;
         }
@@ -195,9 +208,9 @@ final class Watcher {
     }
 
     /**
-     * Collects a change that overlaps the range.
+     * Collects a change that overlaps the watched range.
      *
-     * @return true if it is the first one of its entry
+     * @return true if it is the first change collected for the current entry
      */
     boolean gather(long offset, ByteBuffer written) {
         long from = Math.max(offset, watch.offset());

@@ -14,11 +14,11 @@ import org.consort.memory.RegionWatch;
 /** The registered watches. */
 final class Watchers {
 
-    /** A byte of a region. */
+    /** The address of one byte: a region name and an offset. */
     private record Place(String region, long offset) {}
 
     private final LocalRegistry registry;
-    /** See {@link org.consort.View#timeline}. 0 before the first view. */
+    /** The timeline of the current view (see {@link org.consort.View#timeline}), or 0 before the first view. */
     private volatile long timeline;
 
     private final Map<RegionWatch, Watcher> all = new ConcurrentHashMap<>();
@@ -35,7 +35,8 @@ final class Watchers {
             throw new IllegalStateException(
                     "this watch already has a listener, and reports each event only once: create another watch");
         }
-        // The position comes last: entries that are applied in between are reported, and earlier ones are skipped.
+        // Add the watcher to the index before reading its start position, so that no entry is lost. Events for entries
+        // up to that position are skipped on delivery.
         Registration indexed =
                 index.add(new Place(watch.region(), watch.offset()), new Place(watch.region(), watcher.end()), watcher);
         registry.serving()
@@ -51,7 +52,9 @@ final class Watchers {
         return all.size();
     }
 
-    /** Called after an entry has written. Takes time for the watches that overlap the write, not for the others. */
+    /**
+     * Notifies the watches that overlap the writes of an entry. Watches that do not overlap the writes cost no time.
+     */
     void wrote(MemoryStateMachine machine, long index, WriteOperation operation) {
         if (this.index.isEmpty() || !registry.isVisible(machine)) {
             return;
@@ -73,26 +76,26 @@ final class Watchers {
         return index.find(new Place(region, first), new Place(region, last));
     }
 
-    /** A region was dropped. */
+    /** Notifies the watches of a region that the region was dropped. */
     void dropped(MemoryStateMachine machine, long index, String region) {
         if (registry.isVisible(machine)) {
             find(region, 0, Long.MAX_VALUE).forEach(watcher -> watcher.dropped(machine, index));
         }
     }
 
-    /** A state machine starts to serve, with its initial state, in a view of this timeline. */
+    /** Called when a state machine starts to serve, with its initial state, in a view of the given timeline. */
     void begin(MemoryStateMachine machine, long inTimeline) {
         boolean isOther = timeline != 0 && timeline != inTimeline;
         timeline = inTimeline;
         index.values().forEach(watcher -> watcher.begin(machine, machine.state().index(), isOther));
     }
 
-    /** The state machine continues in a view of this timeline. */
+    /** Records that the serving state machine has entered a view of the given timeline. */
     void follow(long inTimeline) {
         timeline = inTimeline;
     }
 
-    /** A state machine has applied its last entry. */
+    /** Advances all watches to the final index of a state machine that has stopped. */
     void stop(MemoryStateMachine machine) {
         if (registry.isVisible(machine)) {
             index.values()

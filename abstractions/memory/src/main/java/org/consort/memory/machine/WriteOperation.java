@@ -12,12 +12,15 @@ import org.consort.spi.memory.PrimitiveType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of one entry. It is checked as a whole first, and then executed as a whole. One entry at a time, on the
- * group's thread.
+ * The writes of one log entry. All of them are validated before any of them is executed. Entries are processed one at a
+ * time, on the group's thread.
  */
 final class WriteOperation {
 
-    /** Bytes in the entry, and where they are written. An atomic operation is in {@link #atomic}. */
+    /**
+     * A range of bytes in the entry, and the region and offset to which it is written. An atomic operation is not a
+     * part; it is stored in {@link #atomic}.
+     */
     record Part(RegionBytes region, long offset, int position, int length) {}
 
     private static final AtomicOperation.Kind[] KINDS = AtomicOperation.Kind.values();
@@ -102,7 +105,10 @@ final class WriteOperation {
         }
     }
 
-    /** Writes everything, so that no reader sees only a part. Returns the number that the atomic operation found. */
+    /**
+     * Applies all writes, so that readers see either all of them or none. Returns the value that the atomic operation,
+     * if any, found at its target.
+     */
     long write() {
         boolean isOneWord = isOneWord();
         if (!isOneWord) {
@@ -123,14 +129,17 @@ final class WriteOperation {
         return before;
     }
 
-    /** Whether the atomic operation wrote something. It did not if it found another value than the expected one. */
+    /**
+     * Returns true if there is an atomic operation and it wrote its target. A conditional exchange writes nothing if it
+     * finds an unexpected value.
+     */
     private boolean isChanged() {
         return atomic != null
                 && (atomic.kind() != AtomicOperation.Kind.EXCHANGE_IF
                         || before == (atomic.expected() & atomic.type().mask()));
     }
 
-    /** Whether the submitter needs the result. */
+    /** Returns true if the submitter needs a response, which is the case for an atomic operation. */
     boolean isAnswered() {
         return atomic != null;
     }
@@ -159,7 +168,11 @@ final class WriteOperation {
 
     /** Receives the written ranges. */
     interface Listener {
-        /** @param bytes borrowed for the call */
+        /**
+         * Receives one written range.
+         *
+         * @param bytes the written bytes, which are valid only during the call
+         */
         void wrote(RegionBytes region, long offset, ByteBuffer bytes);
     }
 }

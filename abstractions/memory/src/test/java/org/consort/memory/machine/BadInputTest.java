@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /**
- * Invalid input fails at once, with a message that says what to do. {@link AccessTest} has accesses that are out of
- * range or misaligned.
+ * Tests that invalid input throws immediately, with a message that explains how to fix it. {@link AccessTest} covers
+ * accesses that are out of range or misaligned.
  */
 class BadInputTest {
 

@@ -83,7 +83,7 @@ class BarriersTest {
                 Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         cancelled.cancel(false);
-        // This one gives up before its arrival is in the log.
+        // This caller times out before its arrival is in the log.
         Outcome.of(cluster.at(0).awaitBarrier("b", 2)).completeExceptionally(new TimeoutException());
         cluster.settle();
         CompletableFuture<Outcome<BarrierResult>> ofSession =
@@ -105,7 +105,7 @@ class BarriersTest {
         var applied = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         var onItsWay = new CompletableFuture<CompletableFuture<Outcome<BarrierResult>>>();
-        // This stage runs before those that the state machine has added.
+        // This callback runs before the callbacks that the state machine has added to the same future.
         applied.whenComplete(
                 (reply, gaveUp) -> onItsWay.complete(Outcome.of(cluster.at(0).awaitBarrier("b", 2))));
         applied.cancel(false);

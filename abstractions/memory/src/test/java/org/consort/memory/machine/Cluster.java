@@ -8,7 +8,10 @@ import org.consort.memory.Memory;
 import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
 
-/** Members with a shared memory. Their states are compared whenever the cluster has settled. */
+/**
+ * A test cluster whose members each run the shared memory model. Their states are compared whenever the cluster has
+ * settled.
+ */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
     static final long LIMIT_BYTES = 1 << 22;
@@ -39,14 +42,17 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         settle();
     }
 
-    /** One member. */
+    /** One member of the cluster, with its shared memory. */
     final class Node extends ClusterNode<MemoryStateMachine> {
 
         Node(Member member) {
             super(Cluster.this, member, group -> new MemoryModel(group, LIMIT_BYTES), MemoryStateMachine.class);
         }
 
-        /** As in the protocol: completes once this member has applied everything that is ordered. */
+        /**
+         * Simulates the protocol's read point: completes once this member has applied all ordered entries, or fails if
+         * the member is set to lag.
+         */
         @Override
         public void readPoint(Consumer<Outcome<Receipt>> then) {
             execute(() -> {

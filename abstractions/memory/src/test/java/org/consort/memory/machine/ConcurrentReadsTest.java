@@ -22,7 +22,7 @@ import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Real threads read while another one writes entries, as the group's thread does. */
+/** Tests reads from real threads while another thread applies log entries, as the group's thread does. */
 @Tag("full")
 class ConcurrentReadsTest {
 
@@ -34,7 +34,10 @@ class ConcurrentReadsTest {
     private final AtomicBoolean ends = new AtomicBoolean();
 
     private interface Check {
-        /** Returns what is wrong with the values that it reads, and notes if it has read something new. */
+        /**
+         * Reads from the regions and returns a description of any inconsistency. Uses {@code last} to remember what
+         * earlier calls have read.
+         */
         Optional<String> look(Region one, Region two, long[] last);
     }
 
@@ -128,8 +131,8 @@ class ConcurrentReadsTest {
     }
 
     /**
-     * Writes an entry with all kinds of writes, or sometimes one of a single word. Sometimes a snapshot is held in the
-     * meantime, so that chunks are copied.
+     * Applies a log entry that contains all kinds of writes, sometimes preceded by an entry that writes a single word.
+     * Sometimes a snapshot is held open during the write, which forces chunks to be copied.
      */
     private void write(long one, long two, long number) {
         Cluster.Node node = cluster.nodes.get(0);

@@ -37,7 +37,7 @@ class FrozenChunksTest {
         }
     }
 
-    /** Its first and its last word. */
+    /** Writes the value to the first and the last word of the chunk. */
     private static void write(RegionBytes region, int chunk, long value) {
         region.write((long) chunk * CHUNK, Long.BYTES, value);
         region.write((long) (chunk + 1) * CHUNK - Long.BYTES, Long.BYTES, value);
@@ -75,7 +75,7 @@ class FrozenChunksTest {
         while (next(frozen) != FrozenChunks.NO_MORE) {
             continue;
         }
-        // Each copy would exceed the limit.
+        // The memory limit is zero, so copying any chunk would abort the snapshot.
         write(one, 1);
         assertEquals(FrozenChunks.NO_MORE, next(frozen));
     }

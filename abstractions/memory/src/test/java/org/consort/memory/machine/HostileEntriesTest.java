@@ -14,7 +14,7 @@ import org.consort.spi.memory.WrittenRange;
 import org.consort.testkit.sim.SeededRandom;
 import org.junit.jupiter.api.Test;
 
-/** Invalid entries in the log are refused as a whole and counted, and do no harm. */
+/** Tests that an invalid log entry is rejected as a whole, is counted in the statistics, and does no harm. */
 class HostileEntriesTest {
 
     private static final long SIZE = 100_001;
@@ -82,7 +82,10 @@ class HostileEntriesTest {
         return Optional.empty();
     }
 
-    /** The bytes of the region: the state without its index. */
+    /**
+     * Returns the saved state without its header, which contains the log index. The remaining bytes are the region's
+     * content.
+     */
     private byte[] bytes() {
         byte[] state = node.save();
         return Arrays.copyOfRange(state, 4 + 2 * Long.BYTES, state.length);

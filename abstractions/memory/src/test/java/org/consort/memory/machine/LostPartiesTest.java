@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A barrier of three parties in a group of four, while members leave. */
+/** Tests a barrier with three parties in a group of four members, while members crash or leave. */
 class LostPartiesTest {
 
     private static final int GRACE = PartyLossDetector.GRACE_SECONDS;

@@ -56,7 +56,7 @@ class MemoryContractTest extends HandoverContract {
     @Override
     protected ByteBuffer payload(SeededRandom random) {
         String region = "r" + random.between(1, 2);
-        // Regions that contract entries create have the indexes of their entries as ids.
+        // A region's ID is the index of the log entry that created it, so the regions in this test have small IDs.
         long id = random.between(2, 4);
         return switch (random.below(16)) {
             case 0, 1, 2, 3, 12, 13, 14, 15 -> RequestCodec.create(region, random.between(1, 20) * 10_001, LIMIT);

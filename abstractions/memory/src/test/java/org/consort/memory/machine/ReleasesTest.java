@@ -20,7 +20,9 @@ import org.consort.testkit.abstraction.UpdatableApi;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a session sees of its own writes, and what happens to them. */
+/**
+ * Tests how a session sees its own buffered writes, and what happens to those writes when a release succeeds or fails.
+ */
 class ReleasesTest {
 
     private final Cluster cluster = new Cluster(3);

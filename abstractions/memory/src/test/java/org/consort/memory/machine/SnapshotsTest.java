@@ -72,7 +72,8 @@ class SnapshotsTest {
         memory = allocated();
         joiner.restore(state);
         long taken = allocated() - memory;
-        // A copy would take the same amount again; what the JVM needs for the first run is far less.
+        // An extra copy would double the allocation. The JVM's one-time allocations on the first run are far smaller
+        // than that.
         assertTrue(taken < (long) CHUNKS * CHUNK * 5 / 4, "the joiner takes " + taken);
         assertArrayEquals(state, joiner.save());
     }

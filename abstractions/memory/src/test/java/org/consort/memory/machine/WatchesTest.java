@@ -119,7 +119,7 @@ class WatchesTest {
         assertEquals(List.of("1=1", "missed", "1=2"), heard);
     }
 
-    /** Notes the bytes that were reported, and those that should have been. */
+    /** A listener that records which bytes were reported as changed, and which bytes should have been reported. */
     private record Noted(RegionWatch watch, BitSet heard, BitSet expected) implements RegionListener {
         @Override
         public void changed(long index, List<MemoryEvent> changes) {
@@ -178,7 +178,10 @@ class WatchesTest {
         assertTrue(withMany < 10 * withOne, withMany + " ns with 100,000 watches, " + withOne + " ns with one");
     }
 
-    /** A busy machine slows down some writes, but not all of them. */
+    /**
+     * Returns the duration of the fastest of many writes. The minimum is used because a busy machine slows down some
+     * writes, but not all of them.
+     */
     private long fastestWriteNanos(int offset) {
         long fastest = Long.MAX_VALUE;
         for (int i = 0; i < WRITES; i++) {
@@ -206,7 +209,7 @@ class WatchesTest {
         for (int i = 0; i < 7; i++) {
             cluster.settled(region.setRelease(0, new byte[1 << 20]));
         }
-        // All entries are applied before any callback runs: the queue is full after the fourth.
+        // All entries are applied before any callback runs, so the watch's event queue overflows at the fourth entry.
         node.catchUp();
         node.settle();
         assertEquals(List.of("missed"), heard.subList(3, heard.size()));

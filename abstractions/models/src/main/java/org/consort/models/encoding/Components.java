@@ -10,11 +10,12 @@ import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A selection among the parts in which two versions of a type can differ: the components of records, the constants of
- * enums, and the subtypes of sealed interfaces. Two versions that use only the parts that they have in common read the
- * same values, and write the same bytes. Immutable.
+ * A selection of the parts of a type that are to be encoded. The parts are the elements in which two versions of a type
+ * can differ: the components of records, the constants of enums, and the subtypes of sealed interfaces. Two versions
+ * that use only the parts that they have in common read the same values, and write the same bytes. Immutable.
  *
- * <p>Each part has an ID, which is a hash of the names on the path to the part. The names of records don't count.
+ * <p>Each part has an ID, which is a hash of the names on the path to the part. The names of record classes do not
+ * affect the ID.
  */
 public final class Components {
 
@@ -29,19 +30,23 @@ public final class Components {
      * Selects parts of a type.
      *
      * @param root names the value; the IDs depend on this name
-     * @param isSelected is asked once for the ID of each part, unless the part lies within a part that is not selected
+     * @param isSelected is called once with the ID of each part, unless the part lies within a part that is not
+     *     selected
      */
     public static Components of(String root, Type type, IntPredicate isSelected) {
         return new Search(isSelected).visit(root, type, new Components());
     }
 
-    /** The selection within the part of this name; null if the part is not selected. */
+    /** Returns the selection within the part with this name, or null if the part is not selected. */
     @Nullable
     Components within(String name) {
         return this == ALL ? ALL : selected.get(name);
     }
 
-    /** Like {@link #within}, for a constant or subtype that a value needs. */
+    /**
+     * Like {@link #within}, but throws an {@code IllegalArgumentException} if the part is not selected. Used for an
+     * enum constant or subtype without which a value cannot be encoded.
+     */
     Components require(String name) {
         Components inner = within(name);
         if (inner == null) {

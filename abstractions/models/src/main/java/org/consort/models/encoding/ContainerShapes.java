@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Shapes of values with any number of elements. */
+/** The encodings of values that contain a variable number of elements: lists, sets, maps, arrays and optionals. */
 final class ContainerShapes {
 
-    /** The names of the two parts of a map's entries, in {@link Components}. */
+    /** The names under which {@link Components} refers to the keys and to the values of a map. */
     static final String KEY = "<key>";
 
     static final String VALUE = "<value>";
@@ -195,7 +195,8 @@ final class ContainerShapes {
         @Override
         public Object read(ValueReader in) {
             in.enter();
-            // An element takes at least one byte here, and in memory at most as much as a long or a reference.
+            // The count is checked against the remaining input, at one byte per element. That bounds the allocation,
+            // because an element takes at most the memory of a long or a reference.
             Object array = Array.newInstance(type, in.count(1));
             for (int i = 0; i < Array.getLength(array); i++) {
                 Array.set(array, i, part.read(in));

@@ -17,8 +17,8 @@ import org.consort.internal.Utf8;
 import org.consort.spi.replication.TypeArguments;
 
 /**
- * A hash of the structure of a type: the names and types of all parts that it contains. Their order and the names of
- * records don't count, except for the names of the subtypes of a sealed interface.
+ * A hash of the structure of a type: the names and types of all parts that it contains. The hash ignores the order of
+ * the parts and the names of record classes, except for the names of the subtypes of a sealed interface.
  */
 final class Fingerprint {
 
@@ -39,8 +39,10 @@ final class Fingerprint {
     }
 
     /**
-     * @param withConstants whether the constants of enums count. They are stored by name, so none is ever read as
-     *     another
+     * Returns the fingerprint of a list of types.
+     *
+     * @param withConstants whether the hash includes the constants of enums. They can be left out safely, because
+     *     constants are stored by name and are never mistaken for each other
      */
     static int of(List<Type> types, boolean withConstants) {
         Fingerprint fingerprint = new Fingerprint(withConstants, false, Struct::isStruct);
@@ -49,8 +51,8 @@ final class Fingerprint {
     }
 
     /**
-     * A hash that ignores the components of records, the subtypes of sealed interfaces, and where an application's
-     * classes are declared.
+     * Returns a coarser hash, which ignores the components of records, the subtypes of sealed interfaces, and the
+     * package or enclosing class of an application's classes.
      */
     static int outline(Type type, Predicate<Class<?>> isStruct) {
         Fingerprint fingerprint = new Fingerprint(false, true, isStruct);

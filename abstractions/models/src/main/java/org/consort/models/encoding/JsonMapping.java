@@ -30,19 +30,25 @@ import org.consort.spi.service.JsonCall;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts between Java values and the JSON values of a {@link JsonCall}, by declared types, and describes that in JSON
- * Schema. It supports the types of {@link PlainEncoding}; check them there first. The JSON never names a class to load:
- * a value of a sealed interface is an object with one field, which has the simple name of the subtype. Equal values
- * give equal JSON, since replicas compare their results.
+ * Converts between Java values and the JSON values of a {@link JsonCall}, based on their declared types, and describes
+ * the JSON form of a type in JSON Schema. It supports the same types as {@link PlainEncoding}; callers must validate a
+ * type with that class first. The JSON never names a class to load: a value of a sealed interface is an object with one
+ * field, which has the simple name of the subtype. Equal values give equal JSON, since replicas compare their results.
  *
  * <p>Methods throw {@link IllegalArgumentException} if a value does not fit its type.
  */
 public final class JsonMapping {
 
-    /** A number with more digits than this, or a greater exponent, could keep a replica busy for hours. */
+    /**
+     * The maximum number of digits, and the maximum exponent, of a number. Converting a larger number could keep a
+     * replica busy for hours.
+     */
     private static final int DIGITS_LIMIT = 400;
 
-    /** Keys with the same hash code cost quadratic time. */
+    /**
+     * The maximum number of keys with the same hash code in one map or set. Colliding keys take quadratic time to
+     * insert.
+     */
     private static final int COLLISION_LIMIT = 1024;
 
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
@@ -76,7 +82,10 @@ public final class JsonMapping {
         return type.isArray() && type != byte[].class || Collection.class.isAssignableFrom(type);
     }
 
-    /** Whether a map is a JSON object. Other maps are arrays of pairs. */
+    /**
+     * Returns true if a map of this type is represented as a JSON object. Other maps are represented as arrays of
+     * key-value pairs.
+     */
     private static boolean hasTextKeys(Type map) {
         Class<?> key = boxed(argument(map, 0));
         return ScalarShapes.parser(key).isPresent() && !NUMBERS.containsKey(key);
@@ -84,7 +93,9 @@ public final class JsonMapping {
 
     // ---- from JSON
 
-    /** Converts a JSON value. {@code where} names it in error messages. */
+    /**
+     * Converts a JSON value to a Java value of the given type. {@code where} identifies the value in error messages.
+     */
     public static @Nullable Object fromJson(Object json, Type type, String where) {
         Class<?> boxed = boxed(type);
         if (boxed == Optional.class) {
@@ -113,7 +124,10 @@ public final class JsonMapping {
         }
     }
 
-    /** Converts the values of a JSON object, in the order of their types. A missing one counts as null. */
+    /**
+     * Converts the fields of a JSON object to Java values, in the iteration order of {@code types}. A missing field is
+     * treated as null.
+     */
     public static @Nullable Object[] fromObject(Map<?, ?> object, Map<String, Type> types, String prefix) {
         object.keySet().stream()
                 .filter(name -> !types.containsKey(name))
@@ -213,7 +227,7 @@ public final class JsonMapping {
 
     // ---- to JSON
 
-    /** Converts a Java value. */
+    /** Converts a Java value of the given type to a JSON value. */
     public static Object toJson(@Nullable Object value, Type type) {
         return toJson(value, type, 0);
     }
@@ -286,8 +300,8 @@ public final class JsonMapping {
     /**
      * Returns the JSON Schema of a type.
      *
-     * @param components gets the schemas of records and DTOs, by the names with which the result refers to
-     *     {@code #/components/schemas/}
+     * @param components receives the schemas of records and DTOs, keyed by the names that the result uses in its
+     *     references to {@code #/components/schemas/}
      */
     public static Object schema(Type type, Map<String, Object> components) {
         Class<?> boxed = boxed(type);
@@ -350,7 +364,7 @@ public final class JsonMapping {
 
     private static String component(Type type, Map<String, Object> components) {
         String name = type.getTypeName().replaceAll("[^A-Za-z0-9._]", "_");
-        // The entry ends the recursion if the record contains itself.
+        // Insert a placeholder first, which ends the recursion if the record contains itself.
         if (components.putIfAbsent(name, Map.of()) == null) {
             Map<String, Object> properties = new TreeMap<>();
             new Struct(type).parts().forEach(part -> properties.put(part.name(), schema(part.type(), components)));

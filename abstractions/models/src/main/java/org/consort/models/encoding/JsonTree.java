@@ -11,8 +11,8 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.service.JsonCall;
 
 /**
- * Encodes the JSON values of a {@link JsonCall} as bytes. The names of an object are sorted, so equal values have equal
- * bytes.
+ * Encodes the JSON values of a {@link JsonCall} as bytes. The field names of an object are sorted, so equal values have
+ * equal bytes.
  */
 public final class JsonTree {
 

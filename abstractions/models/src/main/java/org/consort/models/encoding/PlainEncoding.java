@@ -31,15 +31,15 @@ public final class PlainEncoding implements ValueEncoding {
     /** The name of this encoding. */
     public static final String NAME = "plain";
 
-    /** All values of a type begin with the same bytes, and this is their number. */
+    /** The length of the header with which every encoded value begins. All values of one type have the same header. */
     public static final int HEADER_BYTES = 1 + Integer.BYTES;
 
     /** The first byte of every value. It never occurs in UTF-8, so a value can't be mistaken for a text. */
     public static final byte MARKER = (byte) 0xff;
 
     /**
-     * A shape refers to its classes, and so to a bundle that may have been updated since. Soft references let it go
-     * when memory runs short.
+     * The cached encoding of each type. A shape refers to its classes, and so to a bundle that may have been updated
+     * since. Soft references allow the old bundle to be garbage-collected when memory runs short.
      */
     private final Map<Type, SoftReference<Shape>> shapes = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -55,26 +55,30 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     /**
-     * Creates an encoding for stored values, whose records may gain and lose components. It is larger, because it
-     * stores their names. Unknown components are skipped, and missing ones are empty, zero or null. A component whose
-     * type has changed is refused. A sealed interface may gain and lose subtypes, as an enum may gain and lose
-     * constants: only a value of a subtype that the reader lacks is refused.
+     * Creates an encoding for stored values, whose records may gain and lose components. Its output is larger, because
+     * it includes the names of the components. Unknown components are skipped, and missing ones are empty, zero or
+     * null. A component whose type has changed is refused. A sealed interface may gain and lose subtypes, as an enum
+     * may gain and lose constants: only a value of a subtype that the reader lacks is refused.
      *
-     * @param fallback encodes the types that this class does not support, also within records. The result is canonical
-     *     only if its own is
+     * @param fallback encodes the types that this class does not support, also within records. The output is canonical
+     *     only if the fallback's output is canonical
      */
     public static PlainEncoding evolving(Optional<ValueEncoding> fallback) {
         return new PlainEncoding(new Shapes(true, fallback));
     }
 
     /**
-     * A hash of the structure of these types. If it stays the same, values that were written earlier can still be read.
+     * Returns a hash of the structure of these types. As long as the hash stays the same, values that were written
+     * earlier can still be read.
      */
     public static int fingerprint(List<Type> types) {
         return Fingerprint.of(types, true);
     }
 
-    /** A hash of what must stay the same when a type evolves: everything but its {@link Components}. */
+    /**
+     * Returns a hash of the aspects of a type that must stay the same when it evolves, which is everything except its
+     * {@link Components}.
+     */
     public int outline(Type type) {
         return lookup.outline(type);
     }
@@ -95,7 +99,8 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     /**
-     * Writes a value without the components of records that are not selected. Only for an {@link #evolving} encoding.
+     * Writes a value, omitting the record components that are not selected. Supported only by an {@link #evolving}
+     * encoding.
      */
     public void write(@Nullable Object value, Type type, OutputStream out, Components selected) throws IOException {
         ValueWriter.write(shape(type), value, out, selected);
@@ -107,8 +112,9 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     /**
-     * Reads a value as a version of its type would that has only the selected parts. Other components are empty, and
-     * other constants and subtypes are refused. Only for an {@link #evolving} encoding.
+     * Reads a value as if its type had only the selected parts. Record components that are not selected are left empty,
+     * and enum constants and subtypes that are not selected are refused. Supported only by an {@link #evolving}
+     * encoding.
      */
     public @Nullable Object read(ByteBuffer in, Type type, Components selected) {
         try {

@@ -19,12 +19,12 @@ import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shape of a record or DTO, part by part. It looks up the parts' shapes when it needs them first, because a record
- * may contain itself.
+ * Encodes a record or DTO, part by part. It looks up the shapes of the parts lazily, because a record may contain
+ * itself.
  *
  * <p>The parts are stored in the order of their names, so a record may reorder its components. In an evolving encoding,
- * the number of parts comes first, and each part is {@code name | outline of its type 4 | length 4 | value}. So a
- * reader can skip the parts that it does not know.
+ * the number of parts comes first, and each part is {@code name | outline of its type (4 bytes) | length (4 bytes) |
+ * value}. A reader can therefore skip unknown parts.
  */
 final class RecordShape implements Shape {
 
@@ -152,7 +152,7 @@ final class RecordShape implements Shape {
         }
     }
 
-    /** The value of a component that the writer did not have. */
+    /** Returns the default value for a component that is missing from the encoded record. */
     private static @Nullable Object empty(Class<?> type) {
         if (type.isPrimitive()) {
             return Array.get(Array.newInstance(type, 1), 0);

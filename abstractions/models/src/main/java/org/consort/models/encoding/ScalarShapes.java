@@ -26,8 +26,8 @@ import org.consort.internal.Utf8;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shapes of values without elements. All types but the primitives have a leading byte that says whether the value is
- * null.
+ * The encodings of values that are not containers. All types except the primitives begin with a byte that indicates
+ * whether the value is null.
  */
 final class ScalarShapes {
 
@@ -100,7 +100,7 @@ final class ScalarShapes {
                         .map(parser -> text(value -> type.cast(value).toString(), parser)));
     }
 
-    /** The parser of a type whose values are encoded as text. */
+    /** Returns the parser for a type whose values are encoded as text, or empty for any other type. */
     static Optional<Function<String, Object>> parser(Class<?> type) {
         if (type.isEnum()) {
             Map<String, Object> constants = new TreeMap<>();
@@ -111,7 +111,7 @@ final class ScalarShapes {
                     .orElseThrow(() -> new IllegalArgumentException(
                             type.getName() + " has no constant of this name, only " + constants.keySet())));
         } else if (type.getName().equals("org.osgi.framework.Version")) {
-            // By reflection, since a plain JVM does not have the class.
+            // Use reflection, because the class is not available outside an OSGi framework.
             return Optional.of(text -> {
                 try {
                     return type.getConstructor(String.class).newInstance(text);

@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The shape of a sealed interface: {@code name of the subtype | outline of the subtype 4 | value}. The name only
- * selects one of the permitted {@link Subtypes}, so the bytes can't make a reader load a class.
+ * Encodes a value of a sealed interface as {@code name of the subtype | outline of the subtype (4 bytes) | value}. The
+ * name only selects one of the permitted {@link Subtypes}, so the bytes can't make a reader load a class.
  */
 final class SealedShape implements Shape {
 

@@ -14,9 +14,9 @@ interface Shape {
     Object read(ValueReader in);
 
     /**
-     * Checks all types that this one contains.
+     * Checks that all types contained in this type can be encoded.
      *
-     * @param seen records that were checked already: a record may contain itself
+     * @param seen the records that have already been checked, to stop the recursion if a record contains itself
      */
     default void check(Set<Type> seen) {}
 }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param isEvolving whether records are stored with the names of their components
  * @param fallback encodes the types that have no shape of their own
- * @param records the shapes of the records that were looked up. Without them, a record that contains itself would get
- *     another shape for each path through its values
+ * @param records a cache of the shapes of records. Without it, a record that contains itself would get another shape
+ *     for each path through its values
  */
 record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Shape> records) {
 
@@ -31,13 +31,16 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
         this(isEvolving, fallback, new ConcurrentHashMap<>());
     }
 
-    /** Returns a lookup that knows no records yet, so that this lookup does not keep their classes loaded. */
+    /**
+     * Returns a new lookup with an empty cache of records. Using it prevents this long-lived lookup from keeping
+     * application classes loaded.
+     */
     Shapes fresh() {
         return new Shapes(isEvolving, fallback);
     }
 
     /**
-     * The shape of a type.
+     * Returns the shape that encodes a type.
      *
      * @throws IllegalArgumentException if values of the type can't be encoded
      */
@@ -53,7 +56,10 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
         return of(TypeArguments.of(type).resolve(type));
     }
 
-    /** A class with public fields may have annotations and defaults that only the fallback knows. */
+    /**
+     * Returns true if the type is encoded part by part. If there is a fallback encoding, a DTO is left to the fallback,
+     * because the DTO may have annotations and defaults that only the fallback supports.
+     */
     boolean isStruct(Class<?> type) {
         return type.isRecord() || fallback.isEmpty() && Struct.isStruct(type);
     }

@@ -22,7 +22,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class Struct {
 
-    /** @param accessor a record's method, or a DTO's field */
+    /**
+     * One component of a record, or one field of a DTO.
+     *
+     * @param accessor the record's accessor method, or the DTO's field
+     */
     record Part(String name, Type type, AccessibleObject accessor) {}
 
     private final Class<?> type;
@@ -85,7 +89,7 @@ final class Struct {
         }
     }
 
-    /** Creates a value from one for each part. */
+    /** Creates an instance of the record or DTO from the values of its parts. */
     Object create(@Nullable Object[] values) {
         try {
             if (type.isRecord()) {

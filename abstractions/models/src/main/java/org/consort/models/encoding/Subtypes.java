@@ -10,14 +10,18 @@ import org.consort.spi.replication.TypeArguments;
 
 /**
  * The records and enums that implement a sealed interface, directly or through other sealed interfaces. A subtype is
- * known by its simple name, so that it may move to another package or enclosing type.
+ * identified by its simple name, so that it may move to another package or enclosing type.
  */
 final class Subtypes {
 
     private final Type sealed;
     private final SortedMap<String, Type> byName = new TreeMap<>();
 
-    /** @throws IllegalArgumentException if two subtypes have the same simple name */
+    /**
+     * Collects the subtypes of a sealed interface.
+     *
+     * @throws IllegalArgumentException if two subtypes have the same simple name
+     */
     Subtypes(Type sealed) {
         this.sealed = sealed;
         addPermitted(sealed);
@@ -68,7 +72,11 @@ final class Subtypes {
         return byName;
     }
 
-    /** @throws IllegalArgumentException if there is no subtype of this name */
+    /**
+     * Returns the subtype with the given simple name.
+     *
+     * @throws IllegalArgumentException if there is no subtype with this name
+     */
     Type named(String name) {
         Type subtype = byName.get(name);
         if (subtype == null) {

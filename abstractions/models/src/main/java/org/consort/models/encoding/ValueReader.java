@@ -20,7 +20,7 @@ final class ValueReader {
         return selected;
     }
 
-    /** Reads a nested value, such as a record's component. Only its parts that {@code within} selects are read. */
+    /** Reads a nested value, such as a record's component. Only the parts selected by {@code within} are read. */
     @Nullable
     Object read(Shape shape, Components within) {
         Components outer = selected;

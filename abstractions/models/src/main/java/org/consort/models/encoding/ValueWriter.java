@@ -34,12 +34,12 @@ final class ValueWriter {
         return selected;
     }
 
-    /** Encodes an element of the current value separately. */
+    /** Encodes an element of the current value into a separate array. */
     byte[] encode(Shape shape, @Nullable Object value) throws IOException {
         return encode(shape, value, selected);
     }
 
-    /** Encodes a nested value into its own array. Only its parts that {@code within} selects are written. */
+    /** Encodes a nested value into its own array. Only the parts selected by {@code within} are written. */
     byte[] encode(Shape shape, @Nullable Object value, Components within) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         ValueWriter nested = new ValueWriter(bytes, within);

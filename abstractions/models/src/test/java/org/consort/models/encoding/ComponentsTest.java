@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Two versions of a type agree if both use only the components that they have in common. */
+/**
+ * Tests that two versions of a record type are compatible when both are restricted to the record components that they
+ * have in common.
+ */
 class ComponentsTest {
 
     private final PlainEncoding encoding = PlainEncoding.evolving(Optional.empty());
@@ -63,7 +66,7 @@ class ComponentsTest {
     }
 
     @Test
-    @SuppressWarnings("NullAway") // A missing text is null.
+    @SuppressWarnings("NullAway") // A missing String component is read as null.
     void new_version_restricted_to_common_components_reads_new_components_as_empty() throws IOException {
         ByteBuffer written = bytes(nested(new Second.Cash(3, "new"), "new"), Components.ALL);
 

@@ -23,11 +23,11 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
- * Provides the conditions {@code consort/GROUP/member} and {@code consort/GROUP/leader/ELECTION}.
+ * Provides the OSGi conditions {@code consort/GROUP/member} and {@code consort/GROUP/leader/ELECTION}.
  *
- * <p>A node is a candidate in an election while one of its bundles listens for that condition, as Remote Service Admin
- * imports services on demand. So a node without the component never takes the leadership from one that has it.
- * Thread-safe.
+ * <p>A node is a candidate in an election while one of its bundles listens for that condition, in the same way that
+ * Remote Service Admin imports services on demand. A node that lacks the dependent component therefore never takes the
+ * leadership from a node that has it. Thread-safe.
  */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class Conditions implements ListenerHook, ComponentStatus {
@@ -53,12 +53,15 @@ public final class Conditions implements ListenerHook, ComponentStatus {
         conditions.refresh();
     }
 
-    /** Removes a group, which the node leaves next. */
+    /** Removes a group that the node is about to leave. */
     public void removeGroup(Group group) {
         Optional.ofNullable(groups.remove(group)).ifPresent(GroupConditions::close);
     }
 
-    /** A running group may get the model that elections need. */
+    /**
+     * Refreshes the conditions when a database service appears or disappears. Elections need the database, which may be
+     * added to a group that is already running.
+     */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -77,7 +80,10 @@ public final class Conditions implements ListenerHook, ComponentStatus {
         listeners.forEach(this::update);
     }
 
-    /** The framework may report the removal of a listener before its addition. */
+    /**
+     * Records the conditions that a service listener waits for. It checks {@code isRemoved} itself, because the
+     * framework may report the removal of a listener before its addition.
+     */
     private void update(ListenerInfo listener) {
         List<String> ids = TERM.matcher(Objects.toString(listener.getFilter(), ""))
                 .results()

@@ -27,14 +27,18 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The conditions of one group. Components are activated and deactivated on the thread that registers their condition,
- * and they may block. So that is never a thread of the group, or that of another condition. Thread-safe.
+ * The OSGi conditions of one group. Components are activated and deactivated on the thread that registers their
+ * condition, and they may block. Each condition is therefore registered on its own thread, never on a thread of the
+ * group. Thread-safe.
  */
 final class GroupConditions implements GroupListener, ComponentStatus {
 
     private static final String CONDITION = "org.osgi.service.condition.Condition";
 
-    /** A component that takes longer to stop has the group's {@code leave.grace.ms} as well. */
+    /**
+     * How long closing waits for the components to stop. A component that takes longer still has the group's
+     * {@code leave.grace.ms} in addition.
+     */
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     private final BundleContext context;
@@ -42,7 +46,10 @@ final class GroupConditions implements GroupListener, ComponentStatus {
     private final Supplier<Set<String>> elections;
     private final Registration listener;
 
-    /** Each task does all that is due, so one in the queue is enough. */
+    /**
+     * The thread that updates the member condition. Each task brings the condition fully up to date, so one queued task
+     * is enough and further tasks are discarded.
+     */
     private final Executor memberThread = new ThreadPoolExecutor(
             0,
             1,
@@ -61,7 +68,11 @@ final class GroupConditions implements GroupListener, ComponentStatus {
     private volatile Optional<Report> failure = Optional.empty();
     private volatile boolean closed;
 
-    /** @param elections those in which this node should be a candidate now */
+    /**
+     * Starts to listen to the group.
+     *
+     * @param elections supplies the names of the elections in which this node should currently be a candidate
+     */
     GroupConditions(BundleContext context, Group group, Supplier<Set<String>> elections) {
         this.context = context;
         this.group = group;
@@ -83,7 +94,7 @@ final class GroupConditions implements GroupListener, ComponentStatus {
         refresh();
     }
 
-    /** Follows a change of the group's state or of the elections. Does not block. */
+    /** Updates the conditions after a change of the group's state or of the wanted elections. Does not block. */
     void refresh() {
         memberThread.execute(this::updateMember);
         lock.lock();
@@ -132,9 +143,13 @@ final class GroupConditions implements GroupListener, ComponentStatus {
         }
     }
 
-    /** The grant is released only when this returns, so the components have stopped before their successors start. */
+    /**
+     * Keeps the leader condition registered for one term of leadership. The grant is released only when this method
+     * returns, so the components have stopped before their successors start on another node.
+     */
     private void lead(String election, Grant grant) throws InterruptedException {
-        // An interrupt ends the term. It must not hit a component, which might swallow it and run on.
+        // Register the condition on another thread. The term ends with an interrupt of this thread, which a component
+        // might swallow and then keep running.
         CompletableFuture<Void> over = new CompletableFuture<>();
         CompletableFuture<Void> unregistered = CompletableFuture.runAsync(
                 () -> {
@@ -159,7 +174,7 @@ final class GroupConditions implements GroupListener, ComponentStatus {
         properties.put("osgi.condition.id", id(group, condition));
         properties.put("consort.group", group.name());
         try {
-            // Karaf has the class, but does not export its package.
+            // Load the class through the system bundle, because Karaf has the class but does not export its package.
             Class<?> type = context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).loadClass(CONDITION);
             return context.registerService(CONDITION, type.getField("INSTANCE").get(null), properties);
         } catch (ReflectiveOperationException e) {

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports singletons that run everywhere: in a description older than version 1.5, Felix SCR drops the condition's
- * property without a word.
+ * Reports components that are meant to run on one node but would run on every node. This happens if the component
+ * description is older than version 1.5, because Felix SCR then silently ignores the condition property.
  */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class IgnoredConditions implements ComponentStatus {
@@ -84,7 +84,7 @@ public final class IgnoredConditions implements ComponentStatus {
             String xml = new String(in.readNBytes(LIMIT_BYTES), StandardCharsets.UTF_8);
             return PROPERTY.matcher(xml).find() && !RECENT.matcher(xml).find();
         } catch (IOException e) {
-            // Declarative Services can't read it either, and reports that.
+            // Ignore the error. Declarative Services cannot read the description either, and reports that itself.
             return false;
         }
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.runner.Request;
 
-/** Guava's tests of the contract of {@code ConcurrentMap} and its views. */
+/** Runs Guava's contract tests for {@code ConcurrentMap} and its views against the distributed map. */
 class GuavaMapSuiteTest {
 
     @RegisterExtension

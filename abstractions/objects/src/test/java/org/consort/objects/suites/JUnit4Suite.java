@@ -9,7 +9,10 @@ import org.junit.runner.JUnitCore;
 import org.junit.runner.Request;
 import org.junit.runner.Result;
 
-/** Runs the tests of a JUnit 4 class as dynamic tests, so that they can use a group of the extension. */
+/**
+ * Runs the tests of a JUnit 4 class as JUnit 5 dynamic tests, so that they can use a group that
+ * {@code ConsortExtension} provides.
+ */
 final class JUnit4Suite {
 
     private JUnit4Suite() {}

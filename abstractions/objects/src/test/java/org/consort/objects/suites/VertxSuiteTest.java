@@ -29,19 +29,22 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * The tests of Vert.x for the counters and locks of a cluster manager. Each Vert.x node is a member; the rest is
- * Vert.x's own fake.
+ * Runs Vert.x's cluster manager tests for counters and locks against Consort. Each Vert.x node is a Consort member. All
+ * other cluster manager functions come from Vert.x's own fake implementation.
  */
 @Tag("full")
 class VertxSuiteTest {
 
-    /** JUnit 4 creates the tests, so they can't be given the group. */
+    /**
+     * The extension of the running test. It is static because JUnit 4 instantiates the Vert.x tests, so the group
+     * cannot be passed to them.
+     */
     private static ConsortExtension current;
 
     private static final AtomicInteger NODES = new AtomicInteger();
     private static final AtomicInteger TESTS = new AtomicInteger();
 
-    /** Many of the tests end without releasing their locks. */
+    /** The leave grace period is zero because many of the Vert.x tests end without releasing their locks. */
     @RegisterExtension
     final ConsortExtension consort =
             ConsortExtension.withMembers(1).settings(settings -> settings.with("leave.grace.ms", "0"));
@@ -68,7 +71,7 @@ class VertxSuiteTest {
         }
     }
 
-    /** Also runs the two tests that Vert.x skips for its own fake. */
+    /** Vert.x's lock tests, including the two tests that Vert.x skips for its own fake cluster manager. */
     public static class Locks extends ClusteredAsynchronousLockTest {
 
         private final String prefix = TESTS.incrementAndGet() + "/";
@@ -91,10 +94,16 @@ class VertxSuiteTest {
         }
     }
 
-    /** A lock of Vert.x belongs to no thread, so it is a semaphore with one permit. */
+    /**
+     * A Vert.x cluster manager whose counters and locks are backed by Consort. A Vert.x lock is not owned by a thread,
+     * so it is implemented as a semaphore with one permit.
+     */
     private static final class Adapter extends FakeClusterManager {
 
-        /** Not the workers of Vert.x: a test checks that waiting for locks leaves them free. */
+        /**
+         * The threads for blocking calls. Vert.x's worker threads are not used, because one test checks that waiting
+         * for a lock does not occupy them.
+         */
         private static final Executor CALLERS = Executors.newCachedThreadPool();
 
         private static final ReentrantLock STARTS_AND_STOPS = new ReentrantLock();

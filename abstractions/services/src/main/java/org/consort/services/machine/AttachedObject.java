@@ -16,23 +16,28 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * This member's object while it follows a service: from the checkpoint that it loads until it is withdrawn or fails.
- * Group's thread.
+ * Connects this member's object to a replicated service, from the time it loads a checkpoint until it is withdrawn or
+ * fails. Runs on the group's thread.
  *
- * <p>An object runs ahead of what the group has confirmed. So everything that it produces waits in one queue: a result
- * until the replicas have agreed on it, and a read or a checkpoint until everything before it is confirmed. Nobody ever
- * sees a state that the group may still reject.
+ * <p>The object executes calls before the group has confirmed their results. All its output therefore waits in one
+ * queue: a result waits until the replicas have agreed on it, and a read or a checkpoint waits until all earlier output
+ * is confirmed. No caller ever sees a state that the group may still reject.
  */
 final class AttachedObject implements ObjectExecutor.Listener {
 
-    /** An object is given up if it has this many operations to apply that are older than the last checkpoint. */
+    /**
+     * The object counts as failed if it lags so far behind that more than this many of its unapplied operations are
+     * older than the last checkpoint.
+     */
     private static final int LAG_OPERATIONS = 2 * Limits.UNCONFIRMED_CALLS;
 
     private static final long LAG_BYTES = 2L * Limits.UNCONFIRMED_BYTES;
     private static final int PENDING_READS = 1 << 12;
     private static final long PENDING_READ_BYTES = 16 << 20;
 
-    /** Something that the object has produced, and what to do with it when it is confirmed. */
+    /**
+     * One item of the object's output: a test of whether it is confirmed, and the action that passes it on once it is.
+     */
     private record Output(BooleanSupplier isConfirmed, Runnable release) {}
 
     private final ReplicatedService service;
@@ -58,15 +63,15 @@ final class AttachedObject implements ObjectExecutor.Listener {
 
     private boolean isAttempting;
 
-    /** The attempt whose outcome is on its way to the log. */
+    /** The speculatively executed calls whose outcome has been submitted but is not in the log yet. */
     private Optional<SpeculativeResult> attempted = Optional.empty();
 
     private final List<ByteBuffer> sentOutcomes = new ArrayList<>();
 
-    /** The index of the last attempt whose outcome is in the log. */
+    /** The log index of the most recent outcome of this object's speculative attempts. */
     private long orderedAttempt;
 
-    /** The index of the last attempt that has left the queue. */
+    /** The log index of the last speculative attempt that has been released from the output queue. */
     private long releasedAttempt;
 
     AttachedObject(ReplicatedService service, LocalReplica owner, RegisteredObject registered) {
@@ -109,12 +114,15 @@ final class AttachedObject implements ObjectExecutor.Listener {
         return outputs.isEmpty();
     }
 
-    /** Whether the log still lacks some of this object's votes. */
+    /** Returns true while votes that this object has submitted are not in the log yet. */
     boolean isVoting() {
         return isVoting;
     }
 
-    /** Whether an update of the model waits until a checkpoint includes the calls on which this object may vote. */
+    /**
+     * Returns true if an update of the model is waiting for a checkpoint that includes the calls on which this object
+     * may vote.
+     */
     boolean owesCheckpoint() {
         return mayVote
                 && updateLimit() < Long.MAX_VALUE
@@ -123,8 +131,9 @@ final class AttachedObject implements ObjectExecutor.Listener {
     }
 
     /**
-     * During an update of the model, the object votes only on the calls before the returned index, which it saves. A
-     * closed object has saved all its calls.
+     * Returns the log index below which the object may vote during an update of the model, or {@code Long.MAX_VALUE} if
+     * there is no such limit. The object votes only on calls that it will save in a checkpoint. A closed object has no
+     * limit, because it has already saved all its calls.
      */
     private long updateLimit() {
         OptionalLong begun = service.machine().updateIndex();
@@ -142,7 +151,10 @@ final class AttachedObject implements ObjectExecutor.Listener {
         service.machine().watch(registered);
     }
 
-    /** Checks an object of another release, which must not execute calls. */
+    /**
+     * Starts a trial of an object of another release. The trial checks that the object can load and save the state,
+     * without executing any call.
+     */
     void beginTrial() {
         hasBegun = true;
         isTrial = true;
@@ -159,9 +171,13 @@ final class AttachedObject implements ObjectExecutor.Listener {
         unanswered.forEach(then -> then.accept(Optional.empty()));
     }
 
-    // ---- what the log asks of the object
+    // ---- operations from the log
 
-    /** @param whole the new checkpoint, if the operation contains the whole state */
+    /**
+     * Passes an operation from the log to the object.
+     *
+     * @param whole the new checkpoint, if the operation contains the whole state
+     */
     void perform(ServiceOperation operation, Optional<Checkpoint> whole) {
         if (!hasBegun || isTrial) {
             return;
@@ -188,7 +204,10 @@ final class AttachedObject implements ObjectExecutor.Listener {
         service.machine().watch(registered);
     }
 
-    /** The algorithm sends a message, which may be the outcome of this object's attempt. */
+    /**
+     * Records a message that the replication algorithm is sending, because it may contain the outcome of this object's
+     * speculative attempt.
+     */
     void sent(ByteBuffer message) {
         if (attempted.isPresent()) {
             sentOutcomes.add(message);
@@ -196,8 +215,9 @@ final class AttachedObject implements ObjectExecutor.Listener {
     }
 
     /**
-     * The outcome of an attempt of this member is in the log. It may be from before an update of the model's bundle,
-     * while this object is making an attempt of its own. The object is then loaded again.
+     * Called when the outcome of one of this member's speculative attempts is in the log. The outcome may date from
+     * before an update of the model's bundle. If this object is making a different attempt at that time, its state is
+     * reloaded.
      *
      * @param message the message that contains the outcome
      * @return true if it is the outcome of this object's attempt
@@ -215,12 +235,12 @@ final class AttachedObject implements ObjectExecutor.Listener {
         return isOwn;
     }
 
-    /** The log does not accept the outcome of the attempt. */
+    /** Fails the current speculative attempt, because its outcome was refused by the log. */
     void attemptRefused(Throwable cause) {
         attemptFailed(attempted.map(SpeculativeResult::calls).orElse(List.of()), cause);
     }
 
-    /** Executes a read-only call. The result is empty if this object can't answer it. */
+    /** Executes a read-only call. {@code then} receives an empty result if this object cannot answer the call. */
     void read(byte[] request, Consumer<Optional<ByteBuffer>> then) {
         if (reads.size() >= PENDING_READS || readBytes > PENDING_READ_BYTES) {
             then.accept(Optional.empty());
@@ -252,7 +272,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
                         new ObjectExecutor.Saved(Math.max(index, releasedAttempt), saved.state(), saved.failure()))));
     }
 
-    // ---- what the object reports
+    // ---- events from the object's executor
 
     @Override
     public void caughtUp() {
@@ -295,7 +315,10 @@ final class AttachedObject implements ObjectExecutor.Listener {
         service.replication().attempted(attempt);
     }
 
-    /** Gives the calls an outcome without any change, so that the next primary does not fail in the same way. */
+    /**
+     * Handles a failed speculative attempt. Writes a failure without a state change to the log as the outcome of the
+     * calls, so that the next primary does not execute them again and fail in the same way.
+     */
     @Override
     public void attemptFailed(List<ServiceCall> calls, Throwable cause) {
         if (!calls.isEmpty()) {
@@ -326,26 +349,32 @@ final class AttachedObject implements ObjectExecutor.Listener {
         release();
     }
 
-    /** Passes on everything that is confirmed by now. */
+    /** Passes on the queued output, up to the first item that is not confirmed yet. */
     void release() {
         while (!isOver && !outputs.isEmpty() && outputs.getFirst().isConfirmed().getAsBoolean()) {
             outputs.removeFirst().release().run();
         }
     }
 
-    /** This member's last votes are in the log. */
+    /** Called when this member's last votes are in the log. Submits the next votes, if there are any. */
     void votesOrdered() {
         isVoting = false;
         sendVotes();
     }
 
-    /** An object votes only from now on, because it would not have saved its state if it had been closed earlier. */
+    /**
+     * Allows the object to vote. It must not vote earlier, because only from now on does closing the object save its
+     * state in a checkpoint.
+     */
     void beginVoting() {
         mayVote = true;
         sendVotes();
     }
 
-    /** One entry is under way at a time, so the votes of concurrent calls share an entry. */
+    /**
+     * Submits the object's unsent votes. Only one entry with votes is in flight at a time, so the votes on concurrent
+     * calls share an entry.
+     */
     void sendVotes() {
         while (!unsentVotes.isEmpty()
                 && unsentVotes.getFirst().call() <= service.votes().confirmedIndex()) {

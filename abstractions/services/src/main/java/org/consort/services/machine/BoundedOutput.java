@@ -27,7 +27,9 @@ final class BoundedOutput extends OutputStream {
         bytes.write(from, offset, length);
     }
 
-    /** Also fails if the writer has ignored an exception. */
+    /**
+     * Returns the collected bytes. Throws if the limit was exceeded, even if the writer ignored the earlier exception.
+     */
     byte[] toByteArray() throws TooLong {
         check(0);
         return bytes.toByteArray();
@@ -40,7 +42,7 @@ final class BoundedOutput extends OutputStream {
         }
     }
 
-    /** The limit is exceeded. */
+    /** Thrown when more bytes are written than the limit allows. */
     static final class TooLong extends IOException {
 
         private static final long serialVersionUID = 1L;

@@ -20,9 +20,9 @@ import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last calls of a service that had an ID, so that a repetition is not executed again. The IDs are replicated state.
- * The results are local: a member knows those that its algorithm has passed to it, gets those of its sponsor, and
- * learns others from the log when a call is repeated. Group's thread.
+ * Remembers a service's most recent calls that had an ID, so that a repeated call is not executed again. The IDs are
+ * replicated state, but the results are local. A member obtains results from its replication algorithm, from its
+ * sponsor when it joins, and from the log when a call is repeated. Accessed only on the group's thread.
  */
 final class CallIds {
 
@@ -30,7 +30,7 @@ final class CallIds {
     private static final int RESULT_BYTES_LIMIT = 16 << 20;
     private static final int WAITING_LIMIT = 16;
 
-    /** The first call with an ID. */
+    /** The original call with a given ID. */
     static final class Call {
         final String id;
         final long index;
@@ -38,10 +38,10 @@ final class CallIds {
 
         byte @Nullable [] result;
 
-        /** Whether a member has asked for the result before this one knew it. */
+        /** True if another member asked for the result before this member had it. */
         boolean isWanted;
 
-        /** The callers at this member that have repeated it. */
+        /** The callers at this member that have repeated the call and are waiting for its result. */
         final List<PendingCall> waiting = new ArrayList<>();
 
         private Call(String id, long index, int checksum) {
@@ -57,7 +57,11 @@ final class CallIds {
     private final Consumer<PendingCall> giveUp;
     private long resultBytes;
 
-    /** @param giveUp tells a caller that the result is unknown */
+    /**
+     * Creates an empty table.
+     *
+     * @param giveUp notifies a waiting caller that the result is unknown
+     */
     CallIds(Consumer<PendingCall> giveUp) {
         this.giveUp = giveUp;
     }
@@ -94,7 +98,10 @@ final class CallIds {
         Optional.ofNullable(byIndex.remove(index)).ifPresent(call -> byId.remove(call.id));
     }
 
-    /** Callers give up without notice, so only the latest ones are kept. */
+    /**
+     * Adds a caller that waits for the result of a repeated call. Only the most recent callers are kept, because a
+     * caller may stop waiting without notice.
+     */
     void await(Call call, PendingCall caller) {
         call.waiting.add(caller);
         if (call.waiting.size() > WAITING_LIMIT) {
@@ -113,7 +120,9 @@ final class CallIds {
         }
     }
 
-    /** The results that this member knows, by the index of their call. The arrays are never modified. */
+    /**
+     * Returns the results that this member has, keyed by the log index of their call. The arrays are never modified.
+     */
     Map<Long, byte[]> results() {
         Map<Long, byte[]> results = new TreeMap<>();
         withResult.forEach(call -> results.put(call.index, requireNonNull(call.result)));

@@ -13,14 +13,20 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.spi.model.Entry;
 
-/** Takes the requests of this node's callers to the log or to an object, and completes their futures. Any thread. */
+/**
+ * Routes the requests of this node's callers to the log or to an object, and completes their futures. May be used on
+ * any thread.
+ */
 final class CallRouter {
 
     private final ServicesStateMachine machine;
     private final LocalRegistry registry;
     private final ReadOnlyCalls reads;
 
-    /** The requests that wait for the group's thread, which drops them if the state machine stops. */
+    /**
+     * The requests that are queued for the group's thread. They are tracked here so that they can be failed, because
+     * that thread drops its tasks if the state machine stops.
+     */
     private final Set<PendingCall> localRequests = ConcurrentHashMap.newKeySet();
 
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
@@ -35,7 +41,10 @@ final class CallRouter {
         return reads;
     }
 
-    /** Takes over the caller of an entry, if the caller is at this member. Group's thread. */
+    /**
+     * Removes and returns the pending call that belongs to an entry, if the caller is at this member. Must be called on
+     * the group's thread.
+     */
     Optional<PendingCall> caller(Entry entry, long token) {
         return entry.isLocal() ? registry.callers().take(token) : Optional.empty();
     }
@@ -81,7 +90,7 @@ final class CallRouter {
         }
     }
 
-    /** Submits a call. If no object serves, but one of this node is about to, the call waits for that. */
+    /** Submits a call. If no object serves yet but this node's object is about to, the call waits until it does. */
     void submit(PendingCall caller, String encoding, byte[] request) {
         Optional<RegisteredObject> awaited =
                 registry.registered(caller.service()).filter(RegisteredObject::isAwaited);
@@ -113,7 +122,8 @@ final class CallRouter {
         long token = registry.callers().add(caller);
         machine.context()
                 .submit(entry.apply(token), Delivery.ATOMIC)
-                // If the call is in the log, the state machine has taken over the pending call.
+                // If the call has reached the log, the state machine has already taken the pending call, and this
+                // callback does nothing.
                 .thenAccept(outcome -> registry.callers()
                         .take(token)
                         .ifPresent(left -> left.result().completeExceptionally(counted(failure(outcome)))));
@@ -125,7 +135,7 @@ final class CallRouter {
                 : new OutcomeUnknownException(outcome.toString());
     }
 
-    /** The log has refused the request with this token. */
+    /** Fails the caller, if it is at this member, of a request that the state machine has refused. */
     void refuse(Optional<PendingCall> caller, long token, EntryCodec.Refusal why) {
         caller.ifPresent(waiting -> fail(
                 waiting,
@@ -139,7 +149,7 @@ final class CallRouter {
         run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
     }
 
-    /** Ends a repeated call. */
+    /** Fails a repeated call because the result of the original call is not available. */
     void resultUnknown(PendingCall caller) {
         fail(
                 caller,
@@ -169,7 +179,10 @@ final class CallRouter {
         }
     }
 
-    /** The state machine stops. Group's thread. */
+    /**
+     * Fails the local requests and stops answering reads, because the state machine is stopping. Must be called on the
+     * group's thread.
+     */
     void stop() {
         stopped.complete(true);
         reads.stop();

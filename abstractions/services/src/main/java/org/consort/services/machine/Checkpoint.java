@@ -11,11 +11,12 @@ import org.consort.models.ByteStreamWriter;
 import org.consort.spi.ByteReader;
 
 /**
- * What an object has saved at one position of the log. Immutable.
+ * The state that an object has saved at one position of the log. Immutable.
  *
- * @param through it includes the service's operations up to this index, and no later operation
- * @param history the {@link ServiceOperation#history()} of its last operation
- * @param digest the {@link ServiceOperation#digest()} of its last call
+ * @param through the log index up to which the checkpoint includes the service's operations; it includes no later
+ *     operation
+ * @param history the {@link ServiceOperation#history()} of the last included operation
+ * @param digest the {@link ServiceOperation#digest()} of the last included call
  * @param sizeBytes the number of bytes that the object wrote
  */
 record Checkpoint(long through, long history, long digest, long sizeBytes, List<Chunk> chunks) {

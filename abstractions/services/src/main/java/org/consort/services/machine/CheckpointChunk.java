@@ -7,7 +7,8 @@ import org.consort.spi.ByteWriter;
  * The log entry with one chunk of a checkpoint.
  *
  * @param through see {@link Checkpoint#through}
- * @param checksum of the whole checkpoint; tells apart two checkpoints that one member has saved at the same index
+ * @param checksum the checksum of the whole checkpoint, which distinguishes two checkpoints that one member has saved
+ *     at the same index
  * @param number position of the chunk, from 0
  * @param count the number of chunks in the checkpoint
  */

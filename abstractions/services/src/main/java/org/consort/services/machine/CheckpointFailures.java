@@ -6,10 +6,12 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The checkpoints of a service that have failed since its last checkpoint. Replicated state; group's thread.
+ * Tracks the failed attempts to checkpoint a service since its last successful checkpoint. This is replicated state,
+ * accessed only on the group's thread.
  *
- * <p>Without checkpoints, the operations would fill the memory of all members. But refusing all calls would also refuse
- * the calls that read the state or make it smaller. So each method gets its own allowance.
+ * <p>Without checkpoints, the logged operations would fill the memory of all members. But refusing all calls would also
+ * block the calls that read the state or make it smaller. Each method therefore gets its own allowance of bytes for as
+ * long as checkpoints fail.
  */
 final class CheckpointFailures {
 
@@ -19,12 +21,12 @@ final class CheckpointFailures {
     private int count;
     private String reason = "";
 
-    /** The number of failures since the replicas began to try. */
+    /** Returns the number of failed attempts since the count was last reset. */
     int count() {
         return count;
     }
 
-    /** Why the last checkpoint has failed; empty if it has succeeded. */
+    /** Returns the reason why the last checkpoint failed, or an empty string if it succeeded. */
     String reason() {
         return reason;
     }
@@ -34,12 +36,12 @@ final class CheckpointFailures {
         reason = why;
     }
 
-    /** The replicas have changed, so all replicas try again. */
+    /** Resets the failure count, so that all replicas try again. Called when the set of replicas has changed. */
     void retry() {
         count = 0;
     }
 
-    /** A user has asked for a checkpoint: all replicas try again, and all methods get a new allowance. */
+    /** Resets the failure count and the allowances of all methods. Called when a user asks for a checkpoint. */
     void renew() {
         count = 0;
         usedBytes.clear();
@@ -50,7 +52,7 @@ final class CheckpointFailures {
         reason = "";
     }
 
-    /** Takes the cost of a call from its method's allowance. Returns false if the allowance is used up. */
+    /** Charges the cost of a call to its method's allowance. Returns false if the allowance is used up. */
     boolean admit(String method, long costBytes, long stateBytes) {
         if (usedBytes.getOrDefault(method, 0L) >= Math.max(MIN_ALLOWANCE_BYTES, stateBytes / 16)) {
             return false;

@@ -13,7 +13,9 @@ final class CheckpointOutput extends OutputStream {
 
     private static final int FIRST_BYTES = 256;
 
-    /** How far above the limit a state is measured. */
+    /**
+     * The number of bytes beyond the limit up to which an oversized state is still measured before saving is aborted.
+     */
     private static final long MEASURED_BYTES = 1L << 30;
 
     private final long limitBytes;
@@ -24,7 +26,11 @@ final class CheckpointOutput extends OutputStream {
     private int filled;
     private long sizeBytes;
 
-    /** @param keepsBytes false to check only whether the state is within the limit */
+    /**
+     * Creates an empty output.
+     *
+     * @param keepsBytes false to discard the bytes and only check whether the state is within the limit
+     */
     CheckpointOutput(long limitBytes, boolean keepsBytes) {
         this.limitBytes = limitBytes;
         this.keepsBytes = keepsBytes;
@@ -50,7 +56,10 @@ final class CheckpointOutput extends OutputStream {
         }
     }
 
-    /** A state above the limit is only measured, because its size shows how fast the state grows. */
+    /**
+     * Counts written bytes. Above the limit, the bytes are discarded but still counted, because the total size shows
+     * how fast the state grows.
+     */
     private void count(int moreBytes) throws TooLarge {
         sizeBytes += moreBytes;
         if (sizeBytes > limitBytes) {
@@ -84,7 +93,7 @@ final class CheckpointOutput extends OutputStream {
         return sizeBytes;
     }
 
-    /** Returns what was written, which is at least one piece. */
+    /** Returns the written state, which always has at least one piece. */
     SavedState finish() throws TooLarge {
         if (sizeBytes > limitBytes) {
             throw new TooLarge(sizeBytes, limitBytes);
@@ -93,7 +102,7 @@ final class CheckpointOutput extends OutputStream {
         return new SavedState(pieces, (int) checksum.getValue());
     }
 
-    /** The state exceeds the memory budget. */
+    /** Thrown when the state exceeds the memory budget. */
     static final class TooLarge extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -109,7 +118,7 @@ final class CheckpointOutput extends OutputStream {
     /**
      * An object's state that is not in the log yet.
      *
-     * @param pieces belong to the receiver, which removes them as it goes
+     * @param pieces the bytes of the state; the receiver owns the queue, and removes the pieces as it processes them
      */
     record SavedState(Deque<byte[]> pieces, int checksum) {}
 }

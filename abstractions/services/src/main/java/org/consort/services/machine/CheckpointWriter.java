@@ -12,8 +12,8 @@ import org.consort.services.machine.CheckpointOutput.SavedState;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * This member's part in the checkpoints of one service: it has the object save its state when a checkpoint is due, and
- * writes the chunks to the log. Group's thread.
+ * Writes one service's checkpoints at this member. It asks the object to save its state when a checkpoint is due, and
+ * writes the chunks to the log. Runs on the group's thread.
  *
  * <p>The longest-serving replica writes the checkpoint, because during a rolling update it runs the oldest release,
  * whose format all other releases can read. The next replica takes over after a failure, or if no chunk arrives in
@@ -21,7 +21,7 @@ import org.consort.spi.model.StateMachineContext;
  */
 final class CheckpointWriter {
 
-    /** The number of chunks that are on their way to the log at once. */
+    /** The maximum number of chunks that are in flight to the log at a time. */
     private static final int WINDOW = 8;
 
     private static final int TAKEOVER_TICKS = 20;
@@ -34,7 +34,10 @@ final class CheckpointWriter {
         final SavedState state;
         final int count;
 
-        /** The chunks that were submitted, and are not known to be part of the incoming checkpoint. */
+        /**
+         * The chunks that have been submitted but are not yet known to have been accepted into the checkpoint in the
+         * log.
+         */
         final Deque<CheckpointChunk> submitted = new ArrayDeque<>();
 
         Upload(long through, SavedState state) {
@@ -62,19 +65,19 @@ final class CheckpointWriter {
         this.owner = owner;
     }
 
-    /** Whether this member has a saved state that the log still needs. */
+    /** Returns true if this member has a saved state that still has to be written to the log. */
     boolean hasUpload() {
         dropIfObsolete();
         return upload.isPresent();
     }
 
-    /** The object is gone, and with it any save that was requested. */
+    /** Discards the current upload and any requested save, because the object is gone. */
     void reset() {
         upload = Optional.empty();
         isSaving = false;
     }
 
-    /** Takes the last state of a withdrawn object. */
+    /** Takes a saved state, such as the final state of a withdrawn object, to write it to the log. */
     void adopt(long through, SavedState state) {
         upload = Optional.of(new Upload(through, state));
     }
@@ -83,20 +86,20 @@ final class CheckpointWriter {
         waitedTicks++;
     }
 
-    /** For how long the object has been asked to save its state, or 0. */
+    /** Returns how many seconds the object has been saving its state, or 0 if it is not saving. */
     int savingSeconds() {
         return isSaving ? waitedTicks / 2 : 0;
     }
 
-    /** One of this member's entries is in the log. */
+    /** Called when one of this writer's entries has reached the log. */
     void ordered() {
         inFlight = Math.max(0, inFlight - 1);
     }
 
     /**
-     * Takes the next step towards a checkpoint, if there is any.
+     * Takes the next step towards a checkpoint, if one is due.
      *
-     * @return true if this member waits for its turn or for its object, and needs {@link #tick}
+     * @return true if this member waits for its turn or for its object, and therefore needs calls of {@link #tick}
      */
     boolean advance(AttachedObject object, Role role) {
         if (inFlight > 0 || isSaving || isCompressing) {
@@ -105,7 +108,8 @@ final class CheckpointWriter {
             send(upload.orElseThrow());
             return false;
         } else if (ownIncoming().isPresent()) {
-            // An earlier version of the bundle, or an earlier object, has begun this checkpoint.
+            // An earlier version of the bundle, or an earlier object, began the incomplete checkpoint in the log, so
+            // this writer cannot finish it.
             abandonIncoming();
             return false;
         }
@@ -153,7 +157,7 @@ final class CheckpointWriter {
         owner.reconcile();
     }
 
-    /** This member's object could not save its state. */
+    /** Reports that this member's object could not save its state. */
     void failed(Throwable cause) {
         if (service.state().hasCheckpoint()) {
             String reason = cause instanceof CheckpointOutput.TooLarge
@@ -167,7 +171,10 @@ final class CheckpointWriter {
         }
     }
 
-    /** Makes the log drop the chunks that this member has written. That does not count as a failed checkpoint. */
+    /**
+     * Submits an entry that discards the chunks that this member has written so far. This does not count as a failed
+     * checkpoint.
+     */
     private void abandonIncoming() {
         submit(EntryCodec.checkpointFailed(service.name(), service.generation(), "", 0));
     }
@@ -186,7 +193,8 @@ final class CheckpointWriter {
     }
 
     /**
-     * Entries may be reordered, and the log ignores a chunk that is out of order. So this goes back to the first gap.
+     * Submits the next chunks of an upload. Entries may be reordered and an out-of-order chunk is ignored, so the
+     * upload resumes from the first chunk that is missing in the log.
      */
     private void send(Upload own) {
         int received = ownIncoming()

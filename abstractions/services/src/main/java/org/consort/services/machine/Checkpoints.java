@@ -15,8 +15,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * When one service needs a checkpoint, who may write it, and who waits for it. {@link CheckpointWriter} does this
- * member's part. Group's thread, except where a method says otherwise.
+ * Tracks when one service needs a checkpoint, which members may write it, and which callers wait for it.
+ * {@link CheckpointWriter} does the writing at this member. Runs on the group's thread unless a method is documented
+ * otherwise.
  */
 final class Checkpoints {
 
@@ -28,7 +29,7 @@ final class Checkpoints {
     // Replicated state.
     private final CheckpointFailures failures = new CheckpointFailures();
 
-    /** A checkpoint is due until there is a checkpoint through this index. */
+    /** A checkpoint is due until the last checkpoint includes this log index. */
     private long requestedIndex;
 
     // Local to this member.
@@ -49,21 +50,21 @@ final class Checkpoints {
         return failures;
     }
 
-    // ---- who wants a checkpoint
+    // ---- requests for a checkpoint
 
-    /** Makes a checkpoint due that includes everything up to now. */
+    /** Requests a checkpoint that includes all operations up to the current log index. */
     void request() {
         requestedIndex = machine.index();
     }
 
-    /** Makes a checkpoint due, unless the last checkpoint includes all calls. */
+    /** Requests a checkpoint, unless the last checkpoint already includes all calls. */
     void requestForCalls() {
         if (state.hasUnsavedCalls()) {
             request();
         }
     }
 
-    /** A user has asked for a checkpoint. The caller is present if it is at this member. */
+    /** Handles a user's request for a checkpoint. {@code caller} is present only at the user's own member. */
     void requestForUser(Optional<PendingCall> caller) {
         if (!service.descriptor().stateful()) {
             caller.ifPresent(waiting -> machine.router().answer(waiting, new byte[0]));
@@ -86,7 +87,10 @@ final class Checkpoints {
         return isWanted && service.descriptor().stateful() && state.incoming().isEmpty() && !replicas.has(Role.SAVING);
     }
 
-    /** Whether some replica has a checkpoint to write, or has not yet failed to save its state. */
+    /**
+     * Returns true if a checkpoint can still be expected: a replica has a saved state to write, or not all serving
+     * replicas have failed to save theirs.
+     */
     boolean isPossible() {
         return replicas.has(Role.SAVING) || failures.count() < service.serving().size();
     }
@@ -120,7 +124,7 @@ final class Checkpoints {
         }
     }
 
-    /** See {@link EntryCodec#checkpointFailed}. */
+    /** Applies an entry in which a member abandons its checkpoint; see {@link EntryCodec#checkpointFailed}. */
     void failed(MemberId writer, String reason, long sizeBytes) {
         state.abandonIncoming(writer::equals);
         if (!reason.isEmpty()) {
@@ -132,7 +136,7 @@ final class Checkpoints {
         service.settle();
     }
 
-    /** See {@link EntryCodec#size}. */
+    /** Applies an entry with the measured size of the state; see {@link EntryCodec#size}. */
     void measured(long checkpoint, long sizeBytes) {
         if (checkpoint == state.checkpoint().through()) {
             state.measured(sizeBytes, state.operationCount());
@@ -140,7 +144,10 @@ final class Checkpoints {
         }
     }
 
-    /** The replicas or the checkpoint have changed. Ends the waits for a checkpoint that is there, or can't come. */
+    /**
+     * Updates the state after the replicas or the checkpoint have changed. Releases the replicas and callers that wait
+     * for a checkpoint if it now exists or has become impossible.
+     */
     void settle() {
         state.abandonIncoming(writer -> replicas.of(writer).isEmpty());
         for (Replica replica : replicas.with(Role.LOADING)) {
@@ -182,7 +189,7 @@ final class Checkpoints {
         charge(state.chargedBytes());
     }
 
-    /** Returns the service's part of the memory budget. */
+    /** Releases the service's share of the memory budget. */
     void releaseMemory() {
         charge(0);
     }
@@ -202,7 +209,10 @@ final class Checkpoints {
         return Math.max(budgetBytes(), state.checkpoint().sizeBytes() + Limits.CHUNK_BYTES);
     }
 
-    /** Has an object save its last checkpoint; see {@link ObjectExecutor#saveAtClose}. Any thread. */
+    /**
+     * Makes an object that is being closed save its final checkpoint; see {@link ObjectExecutor#saveAtClose}. May be
+     * called on any thread.
+     */
     Optional<ObjectExecutor.Saved> saveAtClose(ObjectExecutor executor) {
         return executor.saveAtClose(publishedIndex, publishedLimitBytes);
     }

@@ -19,7 +19,8 @@ import org.consort.spi.replication.StateChange;
  * that makes it smaller.
  *
  * @param length the number of bytes that the object wrote
- * @param stored those bytes, or fewer in the DEFLATE format. The array is never modified
+ * @param stored the original bytes or, if the array is shorter than {@code length}, their DEFLATE-compressed form. The
+ *     array is never modified
  */
 record Chunk(int length, byte[] stored) {
 
@@ -30,7 +31,7 @@ record Chunk(int length, byte[] stored) {
         return new Chunk(bytes.length, bytes);
     }
 
-    /** Compresses the bytes. Not on the group's thread. */
+    /** Creates a chunk, and compresses the bytes if that is worthwhile. Must not be called on the group's thread. */
     static Chunk of(byte[] bytes) {
         if (bytes.length < SAMPLE_BYTES || deflate(bytes, SAMPLE_BYTES).isEmpty()) {
             return uncompressed(bytes);
@@ -38,7 +39,7 @@ record Chunk(int length, byte[] stored) {
         return new Chunk(bytes.length, deflate(bytes, bytes.length).orElse(bytes));
     }
 
-    /** Empty unless compression saves a quarter of the bytes. */
+    /** Compresses the first {@code length} bytes. Returns empty unless compression saves at least a quarter of them. */
     private static Optional<byte[]> deflate(byte[] bytes, int length) {
         Deflater deflater = new Deflater(Deflater.BEST_SPEED);
         try {
@@ -52,7 +53,7 @@ record Chunk(int length, byte[] stored) {
         }
     }
 
-    /** The bytes that the object wrote. Not on the group's thread. */
+    /** Returns the bytes that the object wrote, decompressed if necessary. Must not be called on the group's thread. */
     byte[] bytes() throws IOException {
         if (stored.length == length) {
             return stored;

@@ -13,19 +13,22 @@ import org.consort.MemberId;
 import org.consort.VoterId;
 
 /**
- * The members that are leaving gracefully, and this member's own leave. Group's thread.
+ * Tracks the members that are leaving gracefully, and drives this member's own leave. Runs on the group's thread.
  *
  * <p>A member with an {@code active} replica announces its leave in the log, and stays until a checkpoint includes the
- * calls before that announcement. Later calls are the business of the replicas that stay. If no replica stays, or if
- * the leave takes the majority from a durable group, nobody could write another checkpoint. Calls then pause until the
- * member is gone, so that the checkpoint includes all calls.
+ * calls before that announcement. The replicas that stay are responsible for later calls. If no replica stays, or if a
+ * durable group loses its majority through the leave, no further checkpoint could be written. In that case calls pause
+ * until the member is gone, so that the checkpoint includes all calls.
  *
- * <p>A leaving replica votes only on the calls whose checkpoint it waits for. So every acknowledged call was executed
- * by a replica that will save it.
+ * <p>A leaving replica votes only on the calls whose checkpoint it waits for. Every acknowledged call was therefore
+ * executed by a replica that will save it.
  */
 final class Departures {
 
-    /** A node whose group is blocked for this long leaves without a checkpoint. An election takes less time. */
+    /**
+     * A node whose group is blocked for this many ticks leaves without a checkpoint. A leader election takes less time
+     * than this.
+     */
     private static final int BLOCKED_TICKS = 4;
 
     private static final int NAMED_SERVICES = 10;
@@ -41,8 +44,9 @@ final class Departures {
     private final Set<ReplicatedService> awaited = new LinkedHashSet<>();
 
     /**
-     * Set while a leave has left the view without a majority of the voters. A few more calls may still be committed.
-     * Votes on them would be committed by the recovery, and would tie these calls to the release that has stopped.
+     * True while the view lacks a majority of the voters as the result of a leave. This member does not vote during
+     * that time: a few more calls may still be committed, and votes on them would be committed by the recovery and
+     * would tie those calls to the release that has stopped.
      */
     private boolean lacksMajority;
 
@@ -59,7 +63,10 @@ final class Departures {
         return leaving.containsKey(member);
     }
 
-    /** Whether the calls of a service with these serving replicas have to wait. */
+    /**
+     * Returns true if the calls of a service with these serving replicas must pause, because all the replicas are
+     * leaving or a leave blocks the group.
+     */
     boolean pause(List<MemberId> replicas) {
         return !leaving.isEmpty()
                 && (leaving.containsValue(true) || leaving.keySet().containsAll(replicas));
@@ -72,7 +79,7 @@ final class Departures {
                 : replicas.stream().filter(member -> !isLeaving(member)).toList();
     }
 
-    /** This member may vote on the calls before the returned index. */
+    /** Returns the log index below which this member may vote on the service's calls. */
     long voteLimit(ReplicatedService service) {
         if (lacksMajority) {
             return 0;
@@ -82,12 +89,12 @@ final class Departures {
         return awaited.contains(service) && !mayLeave.isDone() ? awaitedLimit(service) : 0;
     }
 
-    /** This member waits for a checkpoint of the calls before the returned index. */
+    /** Returns the log index below which all calls must be in a checkpoint before this member may leave. */
     private long awaitedLimit(ReplicatedService service) {
         return pause(service.serving()) ? Long.MAX_VALUE : announcedIndex;
     }
 
-    /** A member has announced its leave. */
+    /** Applies a member's announcement that it is about to leave. */
     void announced(MemberId member, boolean blocksGroup) {
         leaving.merge(member, blocksGroup, Boolean::logicalOr);
         if (member.equals(machine.self())) {
@@ -116,7 +123,8 @@ final class Departures {
         boolean blocksGroup = leaving.containsValue(true);
         boolean hasLeft = leaving.keySet().retainAll(machine.present());
         if (hasLeft && blocksGroup) {
-            // Only the last member to announce its leave knew that these leaves together block the group.
+            // Only the last member to announce its leave could detect that the leaves together block the group. That
+            // member may now be gone, so mark all remaining leaves as blocking.
             leaving.replaceAll((member, announced) -> true);
         }
         lacksMajority = (hasLeft || lacksMajority)
@@ -126,12 +134,12 @@ final class Departures {
         }
     }
 
-    /** Completes when this member may leave. Any thread. */
+    /** Returns a future that completes when this member may leave. May be called on any thread. */
     CompletableFuture<?> mayLeave() {
         return mayLeave;
     }
 
-    /** This member is about to leave. */
+    /** Starts this member's graceful leave. */
     void request() {
         isRequested = true;
         check();
@@ -141,7 +149,7 @@ final class Departures {
     boolean tick() {
         blockedTicks = machine.context().group().state() == Group.State.ACTIVE ? 0 : blockedTicks + 1;
         if (lacksMajority && isMajority(machine.context().group().status().voters(), true)) {
-            // The voters can change without a new view.
+            // Check on each tick, because the voters can change without a new view.
             lacksMajority = false;
             machine.services().forEach(service -> service.local().reconcile());
         }
@@ -176,7 +184,10 @@ final class Departures {
         }
     }
 
-    /** The group can't order a checkpoint. The host logs the exception. */
+    /**
+     * Stops waiting, because the group cannot order a checkpoint. If calls remain unsaved, the leave future fails with
+     * an exception, which the host logs.
+     */
     private void giveUp() {
         List<String> unsaved = machine.services().stream()
                 .filter(ReplicatedService::hasUnsavedResults)
@@ -200,7 +211,7 @@ final class Departures {
         return voters.isEmpty() || 2 * count(voters, withLeaving) > voters.size();
     }
 
-    /** Counts the voters in the view, with or without those that are leaving. */
+    /** Counts the voters in the view, either including or excluding the members that are leaving. */
     private long count(List<VoterId> voters, boolean withLeaving) {
         return voters.stream()
                 .flatMap(voter -> voter.memberOf(machine.view()).stream())

@@ -15,13 +15,16 @@ final class EntryCodec {
     static final int REPLICA_MESSAGE = 5;
     static final int REMOVE = 6;
 
-    /** An ID, followed by the fields of a {@link #CALL}. */
+    /**
+     * A call that must be executed at most once. The entry holds the call's ID, followed by the fields of a
+     * {@link #CALL}.
+     */
     static final int CALL_ONCE = 7;
 
-    /** The result of a call that was repeated, or a request for it. */
+    /** An entry that carries the result of a repeated call, or a request for that result. */
     static final int RESULT = 8;
 
-    /** An object has loaded the state. */
+    /** An entry that reports that a member's object has loaded the state. */
     static final int SERVE = 9;
 
     static final int VOTES = 10;
@@ -29,22 +32,31 @@ final class EntryCodec {
     /** A user asks for a checkpoint. */
     static final int CHECKPOINT = 11;
 
-    /** A member gives up its checkpoint. Without a reason, that is not a failure of its object. */
+    /**
+     * An entry with which a member abandons its checkpoint. If the entry has no reason, it does not count as a failure
+     * of the member's object.
+     */
     static final int CHECKPOINT_FAILED = 12;
 
-    /** See {@link Departures}. */
+    /** An entry that announces a member's graceful leave; see {@link Departures}. */
     static final int LEAVE = 13;
 
-    /** See {@link GrowthMeter}. */
+    /** An entry that reports the measured size of a service's state; see {@link GrowthMeter}. */
     static final int SIZE = 14;
 
-    /** See {@link Releases#standBy}. */
+    /** An entry with which a serving replica stands by during a handover; see {@link Releases#standBy}. */
     static final int STAND_BY = 15;
 
-    /** See {@link Releases#accept}. */
+    /**
+     * An entry with which an operator allows a release to replay the calls of another release; see
+     * {@link Releases#accept}.
+     */
     static final int ACCEPT_RELEASE = 16;
 
-    /** Enough for the small fields of most entries. */
+    /**
+     * The initial buffer size of an entry in addition to its payload. It is enough for the small fields of most
+     * entries.
+     */
     private static final int HEADER_BYTES = 128;
 
     /** The reason why the state machine refused an entry. */
@@ -84,7 +96,11 @@ final class EntryCodec {
         return out.buffer();
     }
 
-    /** @param since identifies the role for which the object was loaded */
+    /**
+     * Encodes the report that this member's object has loaded the state.
+     *
+     * @param since the log index that identifies the role for which the object was loaded
+     */
     static ByteBuffer serve(String service, long since, boolean acceptsReplay) {
         return entry(SERVE, 0)
                 .putText(service)
@@ -137,7 +153,11 @@ final class EntryCodec {
         return out.buffer();
     }
 
-    /** @param sizeBytes the size of a state that was too large; otherwise 0 */
+    /**
+     * Encodes an entry with which this member abandons its checkpoint.
+     *
+     * @param sizeBytes the size of the state if it was too large, otherwise 0
+     */
     static ByteBuffer checkpointFailed(String service, long generation, String reason, long sizeBytes) {
         return entry(CHECKPOINT_FAILED, service, generation, 0)
                 .putText(Limits.shorten(reason))
@@ -145,7 +165,11 @@ final class EntryCodec {
                 .buffer();
     }
 
-    /** @param checkpoint the index of the last checkpoint before the measurement */
+    /**
+     * Encodes a report of the measured size of a service's state.
+     *
+     * @param checkpoint the index of the last checkpoint before the measurement
+     */
     static ByteBuffer size(String service, long generation, long checkpoint, long sizeBytes) {
         return entry(SIZE, service, generation, 0)
                 .putLong(checkpoint)
@@ -153,7 +177,10 @@ final class EntryCodec {
                 .buffer();
     }
 
-    /** Begins an entry that is ignored if the service has been created again meanwhile. */
+    /**
+     * Begins an entry that carries the service's generation, so that it is ignored if the service has been removed and
+     * created again in the meantime.
+     */
     private static ByteWriter entry(int kind, String service, long generation, int payloadBytes) {
         return entry(kind, payloadBytes).putText(service).putLong(generation);
     }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * How far an object has executed its service's calls, so that it can continue after a rejoin, recovery or update.
- * Confined to the object's executor, except for {@link #isAt} and {@link #index}.
+ * Records how far an object has executed its service's calls, so that it can continue after a rejoin, recovery or
+ * update. Confined to the object's executor, except for {@link #isAt} and {@link #index}.
  */
 final class ExecutedCalls {
 
@@ -35,7 +35,7 @@ final class ExecutedCalls {
         digest = progress.field("digest", new AtomicLong());
     }
 
-    /** The digest that the object's results have after one more result with this hash. */
+    /** Returns the running digest of the object's results as it would be after one more result with this hash. */
     long digestWith(long resultHash) {
         return ServiceOperation.mix(digest.get() + 1) ^ resultHash;
     }
@@ -56,7 +56,7 @@ final class ExecutedCalls {
         }
     }
 
-    /** The object's state is no longer the state after its last call. */
+    /** Forgets the executed calls, because the object's state no longer corresponds to its last call. */
     void clear() {
         index.set(0);
         results.clear();
@@ -64,7 +64,7 @@ final class ExecutedCalls {
         resultBytes.set(0);
     }
 
-    /** The object has loaded this checkpoint. */
+    /** Records that the object has loaded the given checkpoint. */
     void startAt(Checkpoint checkpoint) {
         history.set(checkpoint.history());
         digest.set(checkpoint.digest());
@@ -72,8 +72,8 @@ final class ExecutedCalls {
     }
 
     /**
-     * Whether the object has the state of the checkpoint, or the state after one of these later calls. On another
-     * thread than the object's executor, the answer may be out of date.
+     * Returns true if the object has the state of the checkpoint, or the state after one of the given later calls. On a
+     * thread other than the object's executor, the answer may be out of date.
      */
     boolean isAt(Checkpoint checkpoint, List<ServiceOperation> operations) {
         long ownHistory = history.get();
@@ -93,12 +93,17 @@ final class ExecutedCalls {
         return operation.index() <= index.get();
     }
 
-    /** Only the last results are kept. */
+    /**
+     * Returns the result of an executed call, or empty if it is no longer kept. Only the most recent results are kept.
+     */
     Optional<ByteBuffer> result(ServiceOperation call) {
         return Optional.ofNullable(results.get(call.index()));
     }
 
-    /** Empty only for a call that is so old that it must be confirmed. */
+    /**
+     * Returns this object's vote on an executed call. It is empty only for a call that is so old that it must already
+     * be confirmed.
+     */
     Optional<Vote> vote(ServiceOperation call) {
         return Optional.ofNullable(digests.get(call.index())).map(pair -> new Vote(call.index(), pair[0], pair[1]));
     }

@@ -4,15 +4,15 @@ import java.util.List;
 import org.consort.MemberId;
 
 /**
- * Measures the state of a service between its checkpoints, because small calls may make it grow by any amount. The
- * newest serving replica does so, since callers depend on it least. It reports to the log only if the state has grown,
- * which brings the next checkpoint forward. Group's thread.
+ * Measures the size of a service's state between checkpoints, because even small calls can make the state grow by any
+ * amount. The newest serving replica does the measuring, since callers depend on it least. It writes a report to the
+ * log only if the state has grown, which makes the next checkpoint due earlier. Runs on the group's thread.
  */
 final class GrowthMeter {
 
     private static final int MIN_TICKS = 2;
 
-    /** The pause between two measurements is one tick longer for each time that the state has this size. */
+    /** The pause between two measurements grows by one tick for each multiple of this size in the state. */
     private static final long BYTES_PER_TICK = 2 << 20;
 
     private final ReplicatedService service;
@@ -26,7 +26,10 @@ final class GrowthMeter {
         this.executor = executor;
     }
 
-    /** Whether this replica has operations to measure, and so needs {@link #tick}. */
+    /**
+     * Returns true if this replica must measure the state because there are new operations, and therefore needs calls
+     * of {@link #tick}.
+     */
     boolean isWaiting() {
         List<MemberId> serving = service.serving();
         return service.descriptor().stateful()

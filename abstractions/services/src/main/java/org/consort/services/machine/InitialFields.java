@@ -14,23 +14,30 @@ import org.consort.spi.ByteWriter;
 /**
  * The {@link FieldHashes} of an object at the time at which it was first registered. Immutable.
  *
- * @param hashes by the name of the field
+ * @param hashes the hash of each field's value, by field name
  */
 record InitialFields(Map<String, Long> hashes) {
 
-    /** For an object whose fields are not compared, because the user has named its release or it replays no calls. */
+    /**
+     * The placeholder for an object whose fields are not compared, because the user has named its release or the
+     * service never replays calls.
+     */
     static final InitialFields NONE = new InitialFields(Map.of());
 
     /**
-     * Reads the fields only once for each object, because later they hold the state of the service. An object outlives
-     * its group if the node leaves and joins again, so all groups share the cache. Does not keep objects alive.
-     * Thread-safe.
+     * Caches the initial fields of each object. The fields must be read only once, because later they hold the state of
+     * the service. All groups share the cache, because an object outlives its group if the node leaves and joins again.
+     * The cache does not keep objects alive. Thread-safe.
      */
     static final class Cache {
 
         private final Map<WeakReference<Object>, Map<String, Long>> known = new ConcurrentHashMap<>();
 
-        /** @param progress passes the hashes on to the next version of the bundle */
+        /**
+         * Returns the initial fields of an object, and reads them if the object is new.
+         *
+         * @param progress stores the hashes for the next version of the bundle
+         */
         InitialFields of(Object object, ObjectProgress progress) {
             known.keySet().removeIf(each -> each.get() == null);
             Optional<Map<String, Long>> earlier = known.entrySet().stream()

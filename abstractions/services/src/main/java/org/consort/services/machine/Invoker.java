@@ -35,13 +35,14 @@ final class Invoker {
     /** How long a method may take to complete the future that it has returned. */
     private static final long MAX_MINUTES = 5;
 
-    /** Maximum number of services that wait for one call. */
+    /** Maximum length of the chain of services that are waiting for one nested call. */
     private static final int CHAIN_LIMIT = 1 << 10;
 
     /**
      * The result of a call that other replicas execute too.
      *
-     * @param hash is the same at replicas that agree, even if the type of the result has evolved
+     * @param hash a hash of the result that is the same at all replicas that agree, even if the type of the result has
+     *     evolved
      */
     record Result(ByteBuffer bytes, long hash) {}
 
@@ -57,7 +58,10 @@ final class Invoker {
     private final Map<Thread, RunningCall> byThread;
     private volatile Optional<RunningCall> running = Optional.empty();
 
-    /** The components of the last call, and for each method the selection that follows from them. */
+    /**
+     * The IDs of the type components that all replicas had in common at the last call. The selections that are cached
+     * below for each method are derived from them.
+     */
     private Set<Integer> lastComponents = Set.of();
 
     private boolean usesAllComponents = true;
@@ -89,8 +93,8 @@ final class Invoker {
     /**
      * Encodes a request.
      *
-     * @param callers the services that wait for the call
-     * @throws IOException if it is too long
+     * @param callers the chain of services that are waiting for this nested call
+     * @throws IOException if the request is too long
      * @throws IllegalArgumentException if an argument can't be encoded
      */
     static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
@@ -106,7 +110,7 @@ final class Invoker {
         return bytes.toByteArray();
     }
 
-    /** Encodes a request with JSON arguments. An empty method asks for the description. */
+    /** Encodes a request with JSON arguments. An empty method name requests the description of the service. */
     static byte[] request(String method, Object arguments) {
         return JsonTree.write(new MethodName(MethodName.JSON + method, "").writeTo(new ByteWriter()), arguments)
                 .toBytes();
@@ -115,7 +119,7 @@ final class Invoker {
     /**
      * Executes a request that no other replica executes. Every exception becomes a result.
      *
-     * @throws Error if a stateful object has thrown it, and so may be in any state
+     * @throws Error if a stateful object throws an {@code Error}, after which its state is unknown
      */
     ByteBuffer invoke(ByteBuffer request) {
         return invoke(request, method -> Optional.empty()).bytes();
@@ -130,12 +134,16 @@ final class Invoker {
         }
         calledMethod = null;
         Result result = invoke(call.asCall().request(), this::selection);
-        // A read-only call changes nothing, so its result may differ, as it may without the log.
+        // Do not compare the result of a read-only call. It changes nothing, so it may differ between replicas, just as
+        // it may when it bypasses the log.
         boolean isRead = calledMethod != null && OfferedMethods.isReadOnlyEverywhere(calledMethod, lastComponents);
         return isRead ? new Result(result.bytes(), 0) : result;
     }
 
-    /** The parts of the arguments and of the result that all replicas know; empty if they know all parts. */
+    /**
+     * Returns the parts of the arguments and of the result that all replicas support, or empty if they support all
+     * parts.
+     */
     private Optional<List<Components>> selection(ServiceMethod method) {
         return usesAllComponents
                 ? Optional.empty()
@@ -160,7 +168,8 @@ final class Invoker {
             chain.addAll(in.getList(CHAIN_LIMIT, ByteReader::getText));
             arguments = arguments(method, ByteBuffer.wrap(in.getRaw(in.remaining())), selector.apply(method));
         } catch (RuntimeException e) {
-            // Decoding also runs the constructors of records, and their hashCode methods.
+            // Catch any exception, because decoding runs application code: the constructors and hashCode methods of
+            // records.
             return result(ResultCodec.refused("the service can't decode the request: " + ResultCodec.message(e)));
         }
         chain.add(service);
@@ -198,7 +207,7 @@ final class Invoker {
         return new Result(bytes, ResultCodec.hash(bytes));
     }
 
-    /** The hash that the result would have if its type had only the selected components. */
+    /** Returns the hash that the result would have if its type had only the selected components. */
     private long hash(ServiceMethod method, @Nullable Object value, Optional<List<Components>> selected) {
         return ResultCodec.hash(ResultCodec.value(method, out -> {
             if (selected.isPresent() && encoding instanceof PlainEncoding plain) {
@@ -224,7 +233,7 @@ final class Invoker {
         return arguments;
     }
 
-    /** The call that the object is executing. Any thread. */
+    /** Returns the call that the object is executing, if any. May be called on any thread. */
     Optional<RunningCall> running() {
         return running;
     }

@@ -27,7 +27,10 @@ record JsonMethods(Collection<ServiceMethod> methods) {
 
     private static final PlainEncoding TYPES = new PlainEncoding();
 
-    /** Selects a method by its signature, or by its name and the number of arguments. Empty if none has that name. */
+    /**
+     * Selects a method by its signature, or by its name and the number of arguments. Returns empty if no method has
+     * that name.
+     */
     Optional<ServiceMethod> find(String wanted, Object arguments) {
         List<ServiceMethod> named = methods.stream()
                 .filter(method -> method.signature().equals(wanted)
@@ -69,13 +72,17 @@ record JsonMethods(Collection<ServiceMethod> methods) {
     }
 
     static void writeResult(ServiceMethod method, @Nullable Object result, OutputStream out) throws IOException {
-        // This stops at the limit, whereas the conversion builds the whole value in memory.
+        // Check the size with the plain encoding first. It stops at the limit, whereas the JSON conversion builds the
+        // whole value in memory.
         TYPES.write(result, method.resultType(), new BoundedOutput(ServiceCall.MAX_RESULT_BYTES));
         JsonTree.write(new ByteWriter(), JsonMapping.toJson(result, method.resultType()))
                 .drainTo(out);
     }
 
-    /** Also checks the types, since a service with its own encoding may have others. */
+    /**
+     * Returns the types of a method's parameters by name. Also checks that JSON supports the method's types, because a
+     * service with its own encoding may use other types.
+     */
     private static Map<String, Type> parameters(ServiceMethod method) {
         TYPES.check(method.resultType());
         method.parameterTypes().forEach(TYPES::check);
@@ -99,7 +106,8 @@ record JsonMethods(Collection<ServiceMethod> methods) {
             try {
                 described.put(isOverloaded ? method.signature() : name, describe(method, schemas));
             } catch (IllegalArgumentException e) {
-                // It has a type that only the service's own encoding supports. A call gets that as its error.
+                // Omit this method, because it uses a type that only the service's own encoding supports. A JSON call
+                // of the method fails with this error.
             }
         }
         return Map.of("methods", described, "schemas", schemas);

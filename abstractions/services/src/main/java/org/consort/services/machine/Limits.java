@@ -27,10 +27,13 @@ final class Limits {
     /** Maximum number of calls whose result the replicas have not agreed on yet. */
     static final int UNCONFIRMED_CALLS = 1 << 12;
 
-    /** The same limit in bytes. */
+    /** Maximum total size in bytes of the calls whose result the replicas have not agreed on yet. */
     static final int UNCONFIRMED_BYTES = 16 << 20;
 
-    /** Maximum size of a chunk of a checkpoint. Each chunk is one log entry, which the host need not split. */
+    /**
+     * Maximum size of a chunk of a checkpoint. Each chunk is one log entry, and is small enough that the host does not
+     * have to split it.
+     */
     static final int CHUNK_BYTES = 120 << 10;
 
     /** Maximum size of a replication algorithm's state. */

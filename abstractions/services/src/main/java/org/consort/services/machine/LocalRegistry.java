@@ -23,8 +23,8 @@ import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceInterface;
 
 /**
- * What this node keeps when its member rejoins under a new incarnation: the current state machine, registered objects,
- * pending calls, algorithms, encodings and listeners. Thread-safe.
+ * Holds the local state that this node keeps when it rejoins under a new incarnation: the current state machine,
+ * registered objects, pending calls, algorithms, encodings and listeners. Thread-safe.
  */
 final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCounters> {
 
@@ -38,7 +38,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private final ValueEncoding plain = PlainEncoding.evolving(Optional.empty());
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
-    /** The fields of the {@link ObjectProgress} of each service's last object. */
+    /** For each service, the {@link ObjectProgress} fields of the object that was registered last. */
     private volatile Map<String, Map<String, Object>> kept = new ConcurrentHashMap<>();
 
     /**
@@ -46,7 +46,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
      *
      * @param algorithms the algorithms that are installed at this node, by name; the map may change
      * @param active the {@code active} services of all groups, by the thread that is running one of their methods
-     * @param initialFields those of the objects of all groups
+     * @param initialFields the cache of the objects' initial fields, which all groups share
      */
     LocalRegistry(
             Map<String, ReplicationAlgorithm> algorithms,
@@ -58,7 +58,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         this.initialFields = initialFields;
     }
 
-    /** Continues with the objects of earlier versions of the bundle. */
+    /** Takes over the objects' progress that earlier versions of the bundle have recorded. */
     @SuppressWarnings("unchecked")
     void attach(Map<String, Object> shared) {
         kept = (Map<String, Map<String, Object>>) shared.computeIfAbsent("objects", key -> kept);
@@ -132,17 +132,18 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         return () -> listeners.remove(listener);
     }
 
-    /** Notifies the listeners of the present services. Callback thread. */
+    /** Passes the current list of services to the listeners. Runs on the callback thread. */
     void notifyListeners(ServicesStateMachine machine) {
         if (!listeners.isEmpty() && serving().filter(now -> now == machine).isPresent()) {
             Map<String, ServiceInfo> list = machine.list();
-            // A failing listener does not affect the others.
+            // Use a separate callback for each listener, so that a failing listener does not affect the others.
             listeners.forEach(listener -> machine.context().callback(() -> listener.accept(list)));
         }
     }
 
     private CompletableFuture<ServiceInfo> callerFuture(CompletableFuture<ServiceInfo> live, Group group) {
-        // The group's futures throw if a callback waits for them. There may be no context yet to create one.
+        // Derive the future from one of the group's futures, so that it throws if a callback blocks on it. There may be
+        // no state machine context yet from which to create such a future.
         CompletableFuture<ServiceInfo> result = group.joined().newIncompleteFuture();
         live.whenCompleteAsync(
                 (info, failure) -> {
@@ -161,7 +162,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         return Optional.ofNullable(running.get(Thread.currentThread()));
     }
 
-    /** Why the current thread must not call a service; empty if it may. */
+    /** Returns the reason why the current thread must not call the given service, or empty if it may. */
     Optional<String> whyNoCall(String called) {
         return Optional.ofNullable(active.get(Thread.currentThread()))
                 .map(caller -> "service '" + caller + "' can't call service '" + called
@@ -190,7 +191,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         return callers;
     }
 
-    /** Completes on the callback thread when the registered object serves. */
+    /** Returns a future that completes on the callback thread when the registered object starts to serve. */
     CompletableFuture<ServiceInfo> live(String name, Group group) {
         return registered(name)
                 .map(object -> callerFuture(object.live(), group))

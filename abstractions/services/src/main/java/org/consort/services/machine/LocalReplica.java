@@ -13,8 +13,9 @@ import org.consort.spi.replication.StateChange;
 
 /**
  * This member's replica of one service. After every change, it compares the registered object with this member's role
- * in the log, and takes the next step: it asks for a role, loads the object, reports that the object serves, or retires
- * it. It submits one such entry at a time. It also raises the service's conditions at this node. Group's thread.
+ * in the log, and takes the next step: it requests a role, loads the object, reports that the object serves, or retires
+ * it. It submits one such entry at a time. It also raises the service's conditions at this node. Runs on the group's
+ * thread.
  *
  * <p>An object that has failed starts again from a fresh checkpoint, after a pause that doubles with each failure.
  */
@@ -27,7 +28,7 @@ final class LocalReplica {
     /** How long a handover waits for an object that lags behind the checkpoint. */
     private static final int HANDOVER_TICKS = 10;
 
-    /** If an object fails after it has served for this long, the pause before its retry is the shortest again. */
+    /** If an object fails after it has served for this long, the backoff before its retry is reset to the minimum. */
     private static final long STABLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final ServicesStateMachine machine;
@@ -40,21 +41,30 @@ final class LocalReplica {
     private Optional<AttachedObject> attached = Optional.empty();
     private Optional<CheckpointWriter> writer = Optional.empty();
 
-    /** Present from the moment at which the object stops until this member has no role any more. */
+    /**
+     * The reason why the object has stopped. It is set from the moment at which the object stops until this member no
+     * longer has a role in the log.
+     */
     private Optional<Retirement> retirement = Optional.empty();
 
-    /** The checkpoint from which the object has last failed to start; empty if it has failed while it served. */
+    /**
+     * The index of the checkpoint from which the object last failed to start, or empty if the object failed while it
+     * was serving.
+     */
     private OptionalLong failedStart = OptionalLong.empty();
 
-    /** Whether that start has failed because its replay differed. Another replay from there would differ too. */
+    /**
+     * True if the last start failed because replaying the calls gave different results. Another replay from the same
+     * checkpoint would differ too.
+     */
     private boolean hasReplayDiffered;
 
-    /** Present while the object stands by. */
+    /** The standby status of the object, or empty if the object is not on standby. */
     private Optional<StandbyStatus> standby = Optional.empty();
 
     private int standbyTicks;
 
-    /** For how long the service has been waiting for a replica to stand by or to serve. */
+    /** The number of ticks for which the service has been waiting for a replica to stand by or to serve. */
     private int interruptedTicks;
 
     private boolean isReplaying;
@@ -91,7 +101,10 @@ final class LocalReplica {
                         || retirement.filter(Retirement.SAVING::equals).isPresent());
     }
 
-    /** Whether this member has nothing to do with a service of this name. */
+    /**
+     * Returns true if this object can be discarded: the service does not exist, no object is registered for it here,
+     * and no entry is in flight.
+     */
     boolean isUnused() {
         return !isSubmitting && machine.registered(name).isEmpty() && service().isEmpty();
     }
@@ -104,7 +117,9 @@ final class LocalReplica {
         return service().flatMap(service -> service.replicas().of(machine.self()));
     }
 
-    /** Called every half second, as long as this replica asks for it. */
+    /**
+     * Advances the timers of this replica. Called after half a second each time that the replica has requested a tick.
+     */
     void tick() {
         retryTicks = Math.max(0, retryTicks - 1);
         standbyTicks++;
@@ -115,17 +130,17 @@ final class LocalReplica {
         reconcile();
     }
 
-    /** An entry with which this member asked for a role, or gave it up, is in the log. */
+    /** Called when an entry in which this member requested or gave up a role has reached the log. */
     void ordered() {
         isSubmitting = false;
     }
 
-    /** An entry of the {@link CheckpointWriter} is in the log. */
+    /** Called when an entry of the {@link CheckpointWriter} has reached the log. */
     void checkpointEntryOrdered() {
         writer.ifPresent(CheckpointWriter::ordered);
     }
 
-    /** Compares what this member has with what the log says, and takes the next step if they differ. */
+    /** Compares this member's local object with its role in the log, and takes the next step if they differ. */
     void reconcile() {
         Optional<RegisteredObject> registered = machine.registered(name);
         if (object.isPresent() && !object.equals(registered)) {
@@ -162,7 +177,10 @@ final class LocalReplica {
         }
     }
 
-    /** Tells the user and the operator when the object begins or ends to stand by, or does so for another reason. */
+    /**
+     * Notifies the user and the operator when the object enters or leaves standby, or when the reason for its standby
+     * changes.
+     */
     private void updateStandby() {
         Optional<StandbyStatus> before = standby;
         standbyTicks = before.isEmpty() ? 0 : standbyTicks;
@@ -196,14 +214,20 @@ final class LocalReplica {
         }
     }
 
-    /** The node has to be ready by the time that the user learns of it. */
+    /**
+     * Reports that the object is ready. Updates the node's conditions first, so that the node is already ready when the
+     * user's future completes.
+     */
     private void reportReady(RegisteredObject registered) {
         registered.clearFailure();
         conditions.showReplica(Optional.of(registered), true);
         registered.serve(service().orElseThrow().info());
     }
 
-    /** The node has to be unready by the time that the user learns of it. */
+    /**
+     * Reports that the object has failed. Updates the node's conditions first, so that the node is already unready when
+     * the user's future fails.
+     */
     private void reportFailure(RegisteredObject registered, String reason, Throwable cause) {
         RegisteredObject.Failure failure = new RegisteredObject.Failure(Limits.shorten(reason), cause);
         conditions.showFailure(failure);
@@ -235,7 +259,7 @@ final class LocalReplica {
         }
     }
 
-    /** Whether no replica serves, and the object has not yet failed to start from the present checkpoint. */
+    /** Returns true if no replica serves, and the object has not yet failed to start from the current checkpoint. */
     private boolean isNeededNow() {
         return service()
                 .filter(service -> !service.replicas().has(Role.READY) && !failedStart.equals(checkpointIndex()))
@@ -279,7 +303,8 @@ final class LocalReplica {
         }
         if (retirement.isEmpty()
                 && object.filter(registered -> registered.matches(role)).isEmpty()) {
-            // The previous version of the model's bundle has asked for this role, for another object.
+            // The role in the log belongs to another object, for which the previous version of the model's bundle
+            // requested it. Retire from the role.
             object = Optional.empty();
             retirement = Optional.of(Retirement.WITHDRAWN);
         }
@@ -324,7 +349,10 @@ final class LocalReplica {
         }
     }
 
-    /** Only a serving replica can answer callers, so the object gets some time to finish its calls. */
+    /**
+     * Switches to standby once the object is idle or the handover timeout has passed. Only a serving replica can answer
+     * callers, so the object gets some time to finish its calls.
+     */
     private void standByWhenIdle(AttachedObject current) {
         if (current.isIdle() || interruptedTicks >= HANDOVER_TICKS) {
             submit(EntryCodec.standBy(name));
@@ -333,7 +361,10 @@ final class LocalReplica {
         }
     }
 
-    /** After an update of the model's bundle, the log still has the role that the previous version asked for. */
+    /**
+     * Resumes the role that the previous version of the model's bundle requested, which is still in the log after an
+     * update. The registered object is used only if it is fit for that role.
+     */
     private void adopt(ReplicatedService service, Replica role) {
         object = machine.registered(name)
                 .filter(registered -> (role.is(Role.READY) || role.is(Role.STANDBY))
@@ -388,7 +419,7 @@ final class LocalReplica {
         reportReady(registered);
     }
 
-    /** Has the object save its state, or writes the next chunks, if that is due. */
+    /** Makes the object save its state, or writes the next chunks of a checkpoint, if either is due. */
     void advanceCheckpoint() {
         if (writer.isPresent() && attached.isPresent() && machine.hasJoined()) {
             Role role = role().map(Replica::role).orElse(Role.SAVING);
@@ -401,7 +432,7 @@ final class LocalReplica {
         }
     }
 
-    // ---- the end of an object
+    // ---- withdrawal and failure of the object
 
     private void withdraw(RegisteredObject closed) {
         object = Optional.empty();
@@ -415,12 +446,16 @@ final class LocalReplica {
         Optional<SavedState> state = last.flatMap(ObjectExecutor.Saved::state);
         state.ifPresent(saved -> writer.orElseThrow().adopt(last.orElseThrow().through(), saved));
         retirement = Optional.of(state.isPresent() ? Retirement.SAVING : Retirement.WITHDRAWN);
-        // The votes of an active object still count. An attempt may have overlapped with what the user does next.
+        // Keep the executor of an active object, because its votes still count. Stop any other executor, because a
+        // speculative attempt may have overlapped with the user's changes to the closed object.
         attached.filter(current -> !closed.descriptor().isActive())
                 .ifPresent(current -> current.executor().end());
     }
 
-    /** Votes are in the log. A retiring replica may have been waiting for them. */
+    /**
+     * Continues a retirement that may have been waiting for this member's votes. Called when votes have reached the
+     * log.
+     */
     void proceedIfRetiring() {
         if (retirement.isPresent()) {
             reconcile();
@@ -441,7 +476,10 @@ final class LocalReplica {
         }
     }
 
-    /** Stops the object. It loads the state again if this member still has a role that needs the state. */
+    /**
+     * Detaches the object from the service. The object reloads the state later if this member still has a role that
+     * needs the state.
+     */
     void detach() {
         Optional<AttachedObject> last = attached;
         attached = Optional.empty();
@@ -452,7 +490,7 @@ final class LocalReplica {
     }
 
     /**
-     * The object can't serve any more.
+     * Retires the object, because it has failed and can no longer serve.
      *
      * @param what completes the sentence "The object can't ..."
      */
@@ -468,9 +506,10 @@ final class LocalReplica {
     }
 
     /**
-     * Reports a call that has run for too long. The object is given up if other replicas have finished that call.
+     * Reports a call that has been running for too long. The object counts as failed if other replicas have already
+     * finished that call.
      *
-     * @param why empty if there is no such call
+     * @param why a description of the stalled call, or an empty string if there is none
      */
     void stalled(String why) {
         conditions.showStall(why);
@@ -481,7 +520,7 @@ final class LocalReplica {
         }
     }
 
-    /** The group does not accept the object as a replica. */
+    /** Fails the object, because the group has refused it as a replica. */
     void refused(String reason) {
         fail(reason, new IllegalStateException(reason));
     }
@@ -537,7 +576,10 @@ final class LocalReplica {
         }
     }
 
-    /** The object is ahead of the log with a change that can't be written there. */
+    /**
+     * Reloads the object, because it has made a change that cannot be written to the log and so no longer matches the
+     * replicated state.
+     */
     void changeFailed(Throwable cause) {
         conditions.showChangeFailure(cause);
         reload();

@@ -12,7 +12,7 @@ import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.ServiceMethod;
 
 /**
- * How a request names its method.
+ * Identifies the method in a request.
  *
  * <p>The signature contains the names of classes, which may differ between two releases. So a method that has no
  * overload with the same number of parameters also has an alias without these names.
@@ -22,11 +22,12 @@ import org.consort.spi.service.ServiceMethod;
  */
 record MethodName(String signature, String alias) {
 
-    /** In a JSON request, this precedes the method. Alone, it asks for the description of the service. */
+    /** The prefix of the method name in a JSON request. The prefix alone requests the description of the service. */
     static final String JSON = "?";
 
     static MethodName of(ServiceMethod method, ValueEncoding encoding) {
-        // Only the plain encoding notices if the arguments have other types.
+        // An alias is safe only with the plain encoding, because no other encoding detects arguments of the wrong
+        // types.
         boolean hasAlias = encoding instanceof PlainEncoding && !method.isOverloaded();
         return new MethodName(method.signature(), hasAlias ? shortName(method) : "");
     }
@@ -35,7 +36,7 @@ record MethodName(String signature, String alias) {
         return method.method().getName() + "/" + method.parameterTypes().size();
     }
 
-    /** The method that a request names. Its signature is empty if the request is malformed. */
+    /** Returns the method name in a request. The signature is empty if the request is malformed. */
     static MethodName of(ByteBuffer request) {
         try {
             return read(ByteReader.of(request));

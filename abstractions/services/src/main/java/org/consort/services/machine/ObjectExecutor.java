@@ -23,8 +23,8 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Calls a user's object: loads checkpoints, applies operations, answers reads and saves the state. It does so one step
- * after the other on worker threads, and reports to its {@link Listener} on the group's thread, in the same order.
+ * Calls a user's object: loads checkpoints, applies operations, answers reads and saves the state. It runs these steps
+ * one after the other on worker threads, and reports to its {@link Listener} on the group's thread, in the same order.
  * After {@link #end} or a failure, the steps that have not started are skipped.
  */
 final class ObjectExecutor {
@@ -34,23 +34,29 @@ final class ObjectExecutor {
     /** How long closing a registration waits for the call that the object is executing. */
     private static final long WITHDRAWAL_NANOS = Services.DEFAULT_TIMEOUT.toNanos();
 
-    /** Receives the outcomes of steps. Group's thread. */
+    /** Receives the outcomes of steps, on the group's thread. */
     interface Listener {
 
-        /** The object has the state that the service had when the executor began. */
+        /** Called when the object has reached the state that the service had when the executor began. */
         void caughtUp();
 
-        /** The object has executed a call, now or before the executor began. The last two may be forgotten by now. */
+        /**
+         * Called when the object has executed a call, either just now or before the executor began. For an earlier
+         * call, the result and the vote may no longer be available.
+         */
         void executed(ServiceOperation call, Optional<ByteBuffer> result, Optional<Vote> vote);
 
         void applied(ServiceOperation change);
 
         void attempted(SpeculativeResult attempt);
 
-        /** The object has executed these calls, but their changes can't go to the log. */
+        /**
+         * Called when the object has speculatively executed these calls, but their changes cannot be written to the
+         * log.
+         */
         void attemptFailed(List<ServiceCall> calls, Throwable cause);
 
-        /** The object's state is unknown, and the executor has stopped. */
+        /** Called when a step has failed. The object's state is then unknown, and the executor has stopped. */
         void failed(String what, Throwable cause);
     }
 
@@ -60,7 +66,8 @@ final class ObjectExecutor {
     }
 
     /**
-     * The state that an object has saved after the call with this index, or the exception that it has thrown instead.
+     * The outcome of saving an object after the call with the log index {@code through}: either the saved state, or the
+     * exception that the object threw.
      */
     record Saved(long through, Optional<SavedState> state, Optional<Throwable> failure) {}
 
@@ -69,7 +76,10 @@ final class ObjectExecutor {
     private final StateMachineContext context;
     private final Listener listener;
 
-    /** Set to skip the last load, if the next whole state arrives before any other step needs the last one. */
+    /**
+     * The flag of the most recently posted step if that step loads a whole state. Setting the flag skips the load,
+     * which is safe if a newer whole state arrives before any other step is posted.
+     */
     private Optional<AtomicBoolean> skippableLoad = Optional.empty();
 
     private byte[] lastWhole = new byte[0];
@@ -85,16 +95,16 @@ final class ObjectExecutor {
         this.listener = listener;
     }
 
-    /** Stops the executor, and its reports. Group's thread. */
+    /** Stops the executor and suppresses all further reports to the listener. Must be called on the group's thread. */
     void end() {
         over = true;
     }
 
     /**
-     * Loads a checkpoint and applies the operations that follow it. An object that is at one of these positions
-     * continues from there.
+     * Loads a checkpoint and applies the operations that follow it. If the object already has the state of the
+     * checkpoint or of one of the operations, it continues from there without loading.
      *
-     * @param acceptsMismatches whether results that differ from the confirmed results count as the same
+     * @param acceptsMismatches whether results that differ from the confirmed results are accepted as if they matched
      */
     void begin(Checkpoint checkpoint, List<ServiceOperation> operations, boolean acceptsMismatches) {
         post("load the state", () -> {
@@ -164,7 +174,7 @@ final class ObjectExecutor {
 
     private void execute(ServiceOperation call, boolean acceptsMismatch) {
         if (!executed.include(call)) {
-            // The call before may have left its thread interrupted.
+            // Clear the interrupt flag, which the previous call may have left set.
             Thread.interrupted();
             Invoker.Result result = registered.invoker().execute(call);
             long digest = acceptsMismatch && call.isConfirmed() ? call.digest() : executed.digestWith(result.hash());
@@ -173,7 +183,8 @@ final class ObjectExecutor {
         Optional<ByteBuffer> result = executed.result(call);
         Optional<Vote> vote = executed.vote(call);
         if (vote.isPresent() && call.contradicts(vote.get().digest())) {
-            // The listener would notice that too, but only after later calls have had their effects.
+            // Fail immediately. The listener would also detect the mismatch, but only after later calls had already
+            // taken effect.
             throw new ResultMismatchException(call, result);
         }
         report(() -> listener.executed(call, result, vote));
@@ -231,7 +242,8 @@ final class ObjectExecutor {
                 ByteBuffer result = registered.invoker().invoke(ByteBuffer.wrap(request));
                 report(() -> then.accept(result));
             } catch (RuntimeException | Error e) {
-                // Without a result, the call would go through the log, and might fail all other replicas too.
+                // Report the error as the call's result. Without a result, the call would be retried through the log,
+                // and might make all other replicas fail too.
                 report(() -> then.accept(ResultCodec.thrown(e)));
                 throw e;
             }
@@ -250,7 +262,9 @@ final class ObjectExecutor {
         });
     }
 
-    /** Reports the size of the state after all steps that were posted before; 0 if the object can't save it. */
+    /**
+     * Measures the size of the state after all previously posted steps. Reports 0 if the object cannot save its state.
+     */
     void measure(LongConsumer then) {
         post("save the state", () -> {
             CheckpointOutput out = new CheckpointOutput(Long.MAX_VALUE, false);
@@ -258,7 +272,7 @@ final class ObjectExecutor {
                 saveTo(out);
                 report(() -> then.accept(out.sizeBytes()));
             } catch (IOException | RuntimeException | Error e) {
-                // The next checkpoint reports the failure.
+                // Ignore the failure here, because the next checkpoint reports it.
                 report(() -> then.accept(0));
             }
         });
@@ -286,7 +300,7 @@ final class ObjectExecutor {
      * Saves the state of an object whose registration is being closed, on the closing thread. Afterwards the user may
      * change or destroy the object.
      *
-     * @return empty if the object has executed no call after this index, or is still executing a call
+     * @return empty if the object has executed no call after {@code checkpointIndex}, or is still executing a call
      */
     Optional<Saved> saveAtClose(long checkpointIndex, long limitBytes) {
         boolean isIdle = !isRunning
@@ -315,14 +329,16 @@ final class ObjectExecutor {
     }
 
     private void guard(String what, Step step) {
-        // In this order, either this step sees that the registration is closed, or the closing thread sees this step.
+        // Set the flag before checking for a close. Then either this step sees that the registration is closed, or the
+        // closing thread sees that this step is running.
         isRunning = true;
         try {
             if (!isStopped()) {
                 step.run();
             }
         } catch (IOException | RuntimeException | Error e) {
-            // The step may have changed the object without recording it.
+            // The failed step may have changed the object without recording the change, so the object's state is now
+            // unknown.
             hasFailed = true;
             executed.clear();
             report(() -> listener.failed(what, e));

@@ -6,15 +6,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * What an object has executed, and is executing. The next version of the bundle continues with the same fields, so they
- * have only JDK types. They outlive the registration, because an update withdraws exported OSGi services. They do not
- * keep the object alive.
+ * Records what an object has executed and is executing. The next version of the bundle continues with the same fields,
+ * so the fields use only JDK types. They outlive the object's registration, because a bundle update withdraws exported
+ * OSGi services. They do not keep the object alive.
  */
 record ObjectProgress(Map<String, Object> fields) {
 
     private static final String OBJECT = "object";
 
-    /** The progress that is kept for this service, or a new one if that belongs to another object. */
+    /**
+     * Returns the progress that is kept for this service, or a new progress if the kept one belongs to another object.
+     */
     static ObjectProgress of(Map<String, Map<String, Object>> kept, String service, Object object) {
         Map<String, Object> last = kept.getOrDefault(service, Map.of());
         if (last.get(OBJECT) instanceof WeakReference<?> owner && owner.get() == object) {

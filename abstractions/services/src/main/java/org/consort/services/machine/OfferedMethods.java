@@ -25,9 +25,9 @@ import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceMethod;
 
 /**
- * The interface of one replica's object, as all members know it. While the replicas run different releases, they must
- * still interpret each call in the same way. So a call needs a method that all replicas have, and uses only the
- * {@link Components} that all replicas know.
+ * The interface of one replica's object, as it is recorded in the replicated state. Replicas that run different
+ * releases must still interpret each call in the same way. A call therefore requires a method that all replicas have,
+ * and uses only the {@link Components} that all replicas support.
  *
  * @param byName the methods by their {@link MethodName signatures and aliases}
  * @param components the IDs of all parts of the arguments and results. There are also IDs for each signature, and for
@@ -37,16 +37,27 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
 
     static final OfferedMethods NONE = new OfferedMethods(Map.of(), Set.of());
 
-    /** @param version a hash of everything that must be the same at replicas that execute the same call */
+    /**
+     * One method of the interface.
+     *
+     * @param version a hash of everything that must be the same at replicas that execute the same call
+     */
     record Method(int version, boolean isReadOnly) {
 
-        /** A JSON call may name all overloads of a method at once. */
+        /**
+         * Combines this method with an overload. A JSON call may give only the method's name, which then refers to all
+         * its overloads.
+         */
         Method withOverload(Method other) {
             return new Method(version + other.version, isReadOnly && other.isReadOnly);
         }
     }
 
-    /** @throws IllegalArgumentException if the types of the interface are too complex */
+    /**
+     * Describes the interface of a service's object.
+     *
+     * @throws IllegalArgumentException if the types of the interface are too complex
+     */
     static OfferedMethods of(ServiceSpec<?> spec, ValueEncoding encoding) {
         Map<String, Method> byName = new TreeMap<>();
         Set<Integer> components = new HashSet<>();
@@ -69,7 +80,8 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
             for (String key : MethodName.of(method, encoding).keys()) {
                 byName.put(key, typed);
             }
-            // JSON arguments must fit exactly, and are found by the names of the parameters.
+            // The version for JSON calls also covers the exact structure and the parameter names, because JSON
+            // arguments must match exactly and are identified by name.
             List<String> parameters = Arrays.stream(method.method().getParameters())
                     .map(Parameter::getName)
                     .toList();
@@ -109,8 +121,9 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
     }
 
     /**
-     * The parts of each argument, followed by the parts of the result, that are among these IDs. Only a method whose
-     * signature some replica lacks is found by its alias, which it may share with overloads.
+     * Returns, for each argument and then for the result, the selection of the parts whose IDs are in {@code common}.
+     * The IDs are based on the method's signature. They are based on its alias, which overloads may share, only if some
+     * replica lacks the signature.
      */
     static List<Components> select(ServiceMethod method, Set<Integer> common) {
         return select(method, root(method, common), common::contains);
@@ -145,14 +158,14 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
         return byName.values().stream().anyMatch(Method::isReadOnly);
     }
 
-    /** The components that all these objects know. */
+    /** Returns the IDs of the components that all given objects support. */
     static Set<Integer> commonComponents(List<OfferedMethods> objects) {
         Set<Integer> common = new HashSet<>(objects.isEmpty() ? Set.of() : objects.get(0).components);
         objects.forEach(object -> common.retainAll(object.components));
         return Set.copyOf(common);
     }
 
-    /** Refuses a call unless all these objects have the same version of its method. */
+    /** Returns a refusal unless all given objects have the same version of the called method. */
     static Optional<EntryCodec.Refusal> admit(String service, MethodName method, List<OfferedMethods> objects) {
         Optional<Integer> first = method.in(objects.get(0).byName).map(Method::version);
         for (OfferedMethods object : objects) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param id see {@link CallIds}; empty if the call has none
  * @param result completes with the encoded result, or exceptionally with a {@link org.consort.ConsortException}
- * @param blocks true if only a blocked thread waits for the result: then any thread may complete it
+ * @param blocks true if the only consumer of the result is a blocked thread, in which case any thread may complete the
+ *     future
  */
 record PendingCall(String service, String id, CompletableFuture<ByteBuffer> result, boolean blocks) {}

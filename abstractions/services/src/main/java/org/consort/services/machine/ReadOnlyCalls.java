@@ -20,8 +20,8 @@ import org.consort.spi.replication.ServiceCall;
  * every acknowledged operation when it executes the call (Ongaro 2014, §6.4). A node without a serving replica sends
  * the call to another member in a direct message.
  *
- * <p>A call that no replica answers in this way goes through the log, which knows how to wait for a failover and why to
- * refuse a call.
+ * <p>A call that no replica answers in this way is submitted to the log instead, where it can wait for a failover or be
+ * refused with a precise reason.
  */
 final class ReadOnlyCalls {
 
@@ -36,9 +36,9 @@ final class ReadOnlyCalls {
     }
 
     /**
-     * Executes a call if its method is read-only. Any thread.
+     * Executes a call if its method is read-only. May be called on any thread.
      *
-     * @param then gets the result; it is empty if the call has to go through the log after all
+     * @param then receives the result, or empty if the call has to go through the log after all
      * @return false if the call has to go through the log
      */
     boolean call(PendingCall caller, String encoding, byte[] request, Consumer<Optional<ByteBuffer>> then) {
@@ -51,7 +51,8 @@ final class ReadOnlyCalls {
             readHere(caller.service(), request, then);
             return true;
         } else if (caller.blocks() && ThreadRole.CALLBACK.isCurrent()) {
-            // The reply would have to arrive on the thread that is waiting for it.
+            // Use the log instead, because the reply would be delivered on the callback thread, which this caller is
+            // about to block.
             return false;
         }
         ByteBuffer message =
@@ -73,7 +74,7 @@ final class ReadOnlyCalls {
         });
     }
 
-    /** Starts to answer other members. Group's thread. */
+    /** Starts to answer read-only calls from other members. Must be called on the group's thread. */
     void listen() {
         if (receiver.isEmpty()) {
             receiver = Optional.of(messenger().registerReceiver(this::receive));

@@ -85,10 +85,11 @@ final class RegisteredObject {
     }
 
     /**
-     * Stops the object, and saves its last checkpoint if it needs one. The user may change the object from then on.
-     * That is not so for an exported OSGi service that returns with the same ID.
+     * Stops the object, and saves its final checkpoint if it needs one. The user may modify the object afterwards, so a
+     * later registration reloads its state. The exception is an exported OSGi service that is registered again with the
+     * same ID, which is assumed to be unchanged.
      *
-     * @return false if it was closed already
+     * @return false if the registration was already closed
      */
     boolean close() {
         if (isClosed.getAndSet(true)) {
@@ -128,7 +129,10 @@ final class RegisteredObject {
         return fields;
     }
 
-    /** The last difference is remembered after the other object has stopped, because the states may have diverged. */
+    /**
+     * Records the fields in which this object differs from another replica's object. The last difference is remembered
+     * even after the other object has stopped, because the states may have diverged.
+     */
     void noteDifferingFields(List<String> names) {
         if (!names.isEmpty()) {
             differingFields = names;
@@ -139,7 +143,7 @@ final class RegisteredObject {
         return differingFields;
     }
 
-    /** Whether the log describes this object's release and interface. */
+    /** Returns true if the replica recorded in the log has this object's release and interface. */
     boolean matches(Replica role) {
         return release.equals(role.release()) && methods.equals(role.methods());
     }
@@ -152,12 +156,18 @@ final class RegisteredObject {
         return latest().properties;
     }
 
-    /** The last registration of this object: this one, or one with other properties. */
+    /**
+     * Returns the latest registration of this object, which is either this registration or a replacement with other
+     * properties.
+     */
     RegisteredObject latest() {
         return replacement.orElse(this);
     }
 
-    /** Takes over the properties of another registration. Returns false if that differs in anything else. */
+    /**
+     * Adopts the properties of another registration of the same object. Returns false if that registration differs in
+     * anything but its properties.
+     */
     boolean replace(RegisteredObject next) {
         boolean same = !isClosed()
                 && next.object() == object()
@@ -171,7 +181,10 @@ final class RegisteredObject {
         return descriptor.stateful();
     }
 
-    /** Whether the object can continue from where it is, without loading the checkpoint. Only a hint. */
+    /**
+     * Returns true if the object can continue from its current state without loading the checkpoint. The answer is only
+     * a hint, because it may be out of date.
+     */
     boolean isAt(ServiceState state) {
         return !diverged.get()
                 && executed.index() >= state.forkIndex()
@@ -186,7 +199,10 @@ final class RegisteredObject {
         return executed;
     }
 
-    /** Set if the object must load the group's state, because it has failed or the user has registered it again. */
+    /**
+     * Returns the flag that is set if the object must reload the group's state, because it has failed or the user has
+     * registered it again.
+     */
     AtomicBoolean diverged() {
         return diverged;
     }
@@ -196,8 +212,8 @@ final class RegisteredObject {
     }
 
     /**
-     * One executor for all incarnations and bundle versions, so that a new one's operations run after those of the last
-     * one.
+     * Returns the object's executor. All incarnations and bundle versions share it, so that the operations of a new
+     * state machine run after those of the previous one.
      */
     SequentialExecutor executor() {
         return executor;
@@ -207,7 +223,10 @@ final class RegisteredObject {
         return live;
     }
 
-    /** The object starts again after a failure, so users can wait for it again. Group's thread. */
+    /**
+     * Replaces a failed {@code live} future, so that users can wait for the object again when it restarts after a
+     * failure. Must be called on the group's thread.
+     */
     void expectLive() {
         if (live.isCompletedExceptionally()) {
             live = new CompletableFuture<>();
@@ -217,22 +236,30 @@ final class RegisteredObject {
         }
     }
 
-    /** The object serves, or stands by. Group's thread. */
+    /**
+     * Completes the {@code live} future, because the object now serves or stands by. Must be called on the group's
+     * thread.
+     */
     void serve(ServiceInfo info) {
         live.complete(info);
     }
 
-    /** Another member's object serves, so calls need not wait for this object. */
+    /** Records that another member's object serves, so that calls need not wait for this object. */
     void servedElsewhere() {
         servedElsewhere.complete(true);
     }
 
-    /** Whether a call has to wait for the object, or for the earlier calls that have waited for it. */
+    /**
+     * Returns true if a new call has to wait, either for this object to serve or behind earlier calls that are still
+     * queued.
+     */
     boolean isAwaited() {
         return calls.size() > 0 || !live.isDone() && !servedElsewhere.isDone();
     }
 
-    /** The object no longer has its own initial state. */
+    /**
+     * Records that the object has begun to load the service's state, so that it no longer has its own initial state.
+     */
     void markLoaded() {
         hasLoaded = true;
     }
@@ -243,10 +270,11 @@ final class RegisteredObject {
     }
 
     /**
-     * Submits a call when this object or another object serves, or when it is certain that it won't.
+     * Submits a call once this object or another member's object serves, or once it is certain that this object will
+     * not serve.
      *
      * @param stopped completes when this member no longer takes part in the group
-     * @return false if too many calls wait
+     * @return false if too many calls are already waiting
      */
     boolean whenLive(Runnable call, CompletableFuture<?> stopped) {
         if (calls.size() >= AWAITING_CALLS) {
@@ -259,24 +287,34 @@ final class RegisteredObject {
         return true;
     }
 
-    /** The last failure of the object, until the object serves again. */
+    /** Returns the last failure of the object. It is cleared when the object serves again. */
     Optional<Failure> failure() {
         return failure;
     }
 
-    /** Why the object can't serve, or which call stalls it; empty if all is well. */
+    /**
+     * Returns a message that explains why the object cannot serve, which call stalls it, or why it stands by. Returns
+     * an empty string if there is no problem.
+     */
     String status() {
         return failure.map(Failure::reason)
                 .or(() -> invoker.running().map(RunningCall::why))
                 .orElse(standbyReason);
     }
 
-    /** @param why empty if the object does not stand by */
+    /**
+     * Sets the reason why the object stands by.
+     *
+     * @param why the reason, or an empty string if the object does not stand by
+     */
     void setStandbyReason(String why) {
         standbyReason = why;
     }
 
-    /** The object has failed, or the group has refused it. Group's thread. */
+    /**
+     * Records that the object has failed or that the group has refused it, and fails the {@code live} future. Must be
+     * called on the group's thread.
+     */
     void fail(Failure why) {
         failure = Optional.of(why);
         diverged.set(true);

@@ -11,7 +11,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Decides which release of a service executes its calls (ADR 69). Replicated state; group's thread.
+ * Decides which release of a service executes its calls (ADR 69). This is replicated state, accessed only on the
+ * group's thread.
  *
  * <p>Two releases may give a call different effects and still return the same result. So only the replicas of one
  * release serve, and the state passes from one release to another only as a checkpoint. A replica of another release
@@ -38,10 +39,13 @@ final class Releases {
     /** The release that has executed the calls since the checkpoint. */
     private String original = NONE;
 
-    /** Another release that an operator has allowed to replay these calls; otherwise the original release. */
+    /**
+     * Another release that an operator has allowed to replay the calls since the checkpoint, or the original release if
+     * there is none.
+     */
     private String accepted = NONE;
 
-    /** The initial values of the longest-serving object that has executed the calls since the checkpoint. */
+    /** The initial field values of the longest-serving object that has executed the calls since the checkpoint. */
     private InitialFields originalFields = InitialFields.NONE;
 
     Releases(ReplicatedService service) {
@@ -58,8 +62,8 @@ final class Releases {
     }
 
     /**
-     * The fields in which a replica differs from an object of the same release that has executed the same calls: a
-     * serving object, or the object whose calls the replica has to replay.
+     * Returns the names of the fields whose initial values differ between a replica and a reference object of the same
+     * release. The reference is a serving object, or the object whose calls the replica has to replay.
      */
     List<String> differingFields(Replica replica) {
         return replica.release().equals(original) ? replica.fields().differingFrom(originalFields) : List.of();
@@ -73,7 +77,10 @@ final class Releases {
         return replica.release().equals(next);
     }
 
-    /** Whether calls pause for a handover. A release that can't write a checkpoint keeps serving instead. */
+    /**
+     * Returns true if calls are paused for a handover. If the current release cannot write a checkpoint, there is no
+     * handover and it keeps serving.
+     */
     boolean isHandingOver() {
         return !next.equals(current) && (isSaved() || service.checkpoints().isPossible());
     }
@@ -92,7 +99,10 @@ final class Releases {
         return !service.state().hasUnsavedCalls();
     }
 
-    /** Nobody has seen an effect of a call that is not confirmed, so any release may execute such a call. */
+    /**
+     * Returns true if the replica's release may serve. Any release may serve if all confirmed calls are in a
+     * checkpoint, because no caller has seen the effects of an unconfirmed call.
+     */
     private boolean mayServe(Replica replica) {
         return !service.hasUnsavedResults()
                 || replica.release().equals(original)
@@ -102,15 +112,16 @@ final class Releases {
     // ---- log events
 
     /**
-     * A replica of another release has loaded a checkpoint. Its release wins a tie now. A rollout therefore hands over
-     * when a node starts, and does not depend on how the last old node stops.
+     * Puts a replica of another release on standby after it has loaded a checkpoint. From now on, its release wins a
+     * tie in the number of replicas. A rollout therefore hands over when a node starts, and does not depend on how the
+     * last old node stops.
      */
     void loaded(Replica replica, long index) {
         replicas.put(replica.withRole(Role.STANDBY, index));
         next = replica.release();
     }
 
-    /** A serving replica has answered all its callers during a handover. */
+    /** Puts a serving replica on standby during a handover, after it has answered all its callers. */
     void standBy(MemberId member, long index) {
         replicas.of(member)
                 .filter(replica -> replica.is(Role.READY) && awaitsStandby())
@@ -120,14 +131,17 @@ final class Releases {
                 });
     }
 
-    /** An operator allows the release of this member to replay the calls of the original release. */
+    /** Applies an operator's decision that the given member's release may replay the calls of the original release. */
     void accept(MemberId member) {
         if (isBlocked()) {
             replicas.of(member).ifPresent(replica -> accepted = replica.release());
         }
     }
 
-    /** The replicas or the checkpoint have changed. Never changes a serving replica. */
+    /**
+     * Re-evaluates which release should serve, after the replicas or the checkpoint have changed. Never changes the
+     * role of a serving replica.
+     */
     void settle(long index) {
         if (!replicas.has(Role.READY) && !replicas.has(Role.SAVING)) {
             switchTo(strongest(this::mayServe), index);
@@ -164,7 +178,10 @@ final class Releases {
         }
     }
 
-    /** The release with the most replicas. A replica of another release counts only once it has loaded a checkpoint. */
+    /**
+     * Returns the release with the most replicas among the candidates. A replica of a release other than the current
+     * one counts only once it has loaded a checkpoint.
+     */
     private String strongest(Predicate<Replica> isCandidate) {
         Map<String, Integer> counts = new HashMap<>();
         replicas.all().stream()

@@ -6,14 +6,15 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The part that a member has in a service. It belongs to the replicated state.
+ * One member's participation in a service. It is part of the replicated state.
  *
- * @param since index of the entry that gave it this role
- * @param awaitsCheckpoint whether its object must not load the state before there is a newer checkpoint than the role
- * @param release the release of its object; see {@link Releases}
- * @param fields the initial values of its object
- * @param properties the properties of its object
- * @param methods the interface of its object
+ * @param since the index of the log entry that assigned the member's role
+ * @param awaitsCheckpoint whether the object must not load the state until there is a checkpoint that is newer than
+ *     {@code since}
+ * @param release the release of the member's object; see {@link Releases}
+ * @param fields the initial field values of the object
+ * @param properties the properties of the object
+ * @param methods the interface of the object
  */
 record Replica(
         MemberId member,
@@ -29,7 +30,7 @@ record Replica(
         return new Replica(member, next, index, false, release, fields, properties, methods);
     }
 
-    /** Returns this replica as it starts again from a fresh checkpoint. */
+    /** Returns a copy of this replica that starts loading again and waits for a fresh checkpoint. */
     Replica reloading(long index) {
         return new Replica(member, Role.LOADING, index, true, release, fields, properties, methods);
     }

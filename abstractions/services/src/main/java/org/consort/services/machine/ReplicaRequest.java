@@ -6,10 +6,10 @@ import org.consort.spi.ByteWriter;
 /**
  * A member's request to replicate a service, or to change the properties of its replica.
  *
- * @param descriptor the service as the member knows it
+ * @param descriptor the member's own description of the service
  * @param needsCheckpoint false if its object has followed the service before, and continues where it stopped
  * @param release the release of its object
- * @param fields the initial values of its object
+ * @param fields the initial field values of its object
  * @param properties the properties of its object
  * @param methods the interface of its object
  */

@@ -40,7 +40,7 @@ final class Replicas {
         return all.values().stream().anyMatch(replica -> replica.is(role));
     }
 
-    /** The replicas with this role, in the order in which they got it. */
+    /** Returns the replicas with this role, in the order in which they were assigned the role. */
     List<Replica> with(Role role) {
         return all.values().stream()
                 .filter(replica -> replica.is(role))
@@ -56,7 +56,7 @@ final class Replicas {
                 .toList();
     }
 
-    /** The replicas as users see them. */
+    /** Returns the replicas as the public API presents them. */
     List<ServiceInfo.Replica> info() {
         return all.values().stream()
                 .sorted(Comparator.comparing(Replica::role).thenComparing(Replica::since))

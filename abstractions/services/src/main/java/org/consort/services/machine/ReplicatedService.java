@@ -24,12 +24,12 @@ import org.consort.spi.replication.StateChange;
 
 /**
  * One service, as the log defines it: its {@link ServiceState}, its replicas, their {@link ResultVotes}, and the state
- * of its replication algorithm. {@link LocalReplica} connects it with this member's object. Group's thread, except
- * where a method says otherwise.
+ * of its replication algorithm. {@link LocalReplica} connects it with this member's object. Runs on the group's thread
+ * unless a method is documented otherwise.
  *
  * <p>A new replica is {@link Role#LOADING}. It waits for a fresh checkpoint if any other replica can write one, so that
- * its object executes no earlier call. It is {@link Role#READY} once its object has caught up. A withdrawn replica is
- * {@link Role#SAVING} while it writes its last checkpoint. {@link Releases} decides which replicas are
+ * its object does not have to replay earlier calls. It is {@link Role#READY} once its object has caught up. A withdrawn
+ * replica is {@link Role#SAVING} while it writes its last checkpoint. {@link Releases} decides which replicas are
  * {@link Role#STANDBY}.
  */
 final class ReplicatedService implements ReplicationContext {
@@ -46,7 +46,7 @@ final class ReplicatedService implements ReplicationContext {
     private CallIds ids;
     private final AtomicLong calls = new AtomicLong();
 
-    // Derived from the replicas, so that a call need not compute it.
+    // These fields are derived from the replicas and cached, so that they are not recomputed for each call.
     private List<MemberId> serving = List.of();
     private List<OfferedMethods> methods = List.of();
     private Set<Integer> components = Set.of();
@@ -58,11 +58,15 @@ final class ReplicatedService implements ReplicationContext {
     private ByteBuffer currentMessage = StateMachine.NOTHING;
     private List<MemberId> reportedMembers = List.of();
 
-    // For other threads.
+    // These fields are published for other threads to read.
     private volatile ServiceInfo publishedInfo;
     private volatile Optional<Replica> publishedReader = Optional.empty();
 
-    /** @param generation the index at which the service is created */
+    /**
+     * Creates the service.
+     *
+     * @param generation the log index at which the service is created
+     */
     ReplicatedService(ServicesStateMachine machine, ServiceDescriptor descriptor, long generation, ServiceState state) {
         this.machine = machine;
         this.descriptor = descriptor;
@@ -80,7 +84,7 @@ final class ReplicatedService implements ReplicationContext {
         return machine;
     }
 
-    /** Any thread. */
+    /** Returns the properties that all replicas of the service must share. May be called on any thread. */
     ServiceDescriptor descriptor() {
         return descriptor;
     }
@@ -140,12 +144,15 @@ final class ReplicatedService implements ReplicationContext {
         return replicas.isEmpty() && !(descriptor.stateful() && state.hasCheckpoint());
     }
 
-    /** A call with an ID is not executed again when the only object of a stateless service is replaced. */
+    /**
+     * Takes over the call IDs of the service that this service replaces. A call with an ID is then not executed again
+     * when the only object of a stateless service is replaced.
+     */
     void inheritIds(ReplicatedService predecessor) {
         ids = predecessor.ids;
     }
 
-    /** Writes the replicated state, except for the {@link ServiceState} and what the constructor needs. */
+    /** Writes the replicated state, except for the {@link ServiceState} and the constructor's arguments. */
     void save(ByteWriter out) {
         out.putLong(calls.get());
         out.putList(replicas.all(), (to, replica) -> replica.writeTo(to));
@@ -156,7 +163,10 @@ final class ReplicatedService implements ReplicationContext {
         replication.save(out);
     }
 
-    /** Reads what {@link #save} wrote. Called before any other method, on any thread. */
+    /**
+     * Reads the state that {@link #save} wrote. Must be called before any other method, but may be called on any
+     * thread.
+     */
     void restore(ByteReader in) {
         calls.set(in.getLong());
         in.getList(Limits.REPLICAS, Replica::read).forEach(replicas::put);
@@ -169,7 +179,9 @@ final class ReplicatedService implements ReplicationContext {
 
     // ---- calls
 
-    /** Orders a call. Returns empty if it is accepted. */
+    /**
+     * Processes a call that the log has ordered. Returns the reason if the call is refused, or empty if it is accepted.
+     */
     Optional<Refusal> call(ServiceCall call, String encoding) {
         Optional<Refusal> refused = checkTarget(encoding).or(() -> checkCapacity(call));
         if (refused.isPresent()) {
@@ -228,7 +240,8 @@ final class ReplicatedService implements ReplicationContext {
         } else if (failures.reason().isEmpty()) {
             return state.isCheckpointOverdue() ? busy("too many calls are waiting for a checkpoint") : Optional.empty();
         }
-        // Callers choose the names, so only the names of known methods may become keys.
+        // Callers can send arbitrary method names, so all unknown methods share one allowance. This keeps the map of
+        // allowances bounded.
         String allowance = unknown.isPresent() ? "" : method.simpleName();
         return failures.admit(
                         allowance, state.costBytes(call), state.checkpoint().sizeBytes())
@@ -244,12 +257,15 @@ final class ReplicatedService implements ReplicationContext {
         return Optional.of(new Refusal(Outcome.Reason.BUSY, "service '" + name() + "': " + why + "; try again later"));
     }
 
-    /** A caller at this member waits for the result of the call with this index. */
+    /** Registers a caller at this member that waits for the result of the call with this log index. */
     void await(long call, PendingCall caller) {
         callers.add(call, caller);
     }
 
-    /** Whether a caller at this member waits, or this member has a last checkpoint to write. */
+    /**
+     * Returns true if a caller at this member is waiting for a result, or this member still has to write a final
+     * checkpoint.
+     */
     boolean isAwaited() {
         return !callers.isEmpty()
                 || local().isWithdrawing()
@@ -257,8 +273,8 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /**
-     * A caller at this member has repeated a call. If this member does not know the result, it asks the others through
-     * the log.
+     * Answers a caller at this member that has repeated a call with the same ID. If this member does not have the
+     * result, it requests the result from the other members through the log.
      */
     void repeat(CallIds.Call first, PendingCall caller) {
         byte[] result = first.result;
@@ -273,7 +289,10 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    /** A member has published the result of a call. An empty result asks for it. */
+    /**
+     * Applies an entry in which a member publishes the result of a call. An empty result is a request for the result
+     * instead.
+     */
     void published(long index, byte[] result) {
         if (result.length > 0) {
             learn(index, ByteBuffer.wrap(result), false);
@@ -285,7 +304,10 @@ final class ReplicatedService implements ReplicationContext {
         });
     }
 
-    /** Notes the result of a call, if it has an ID. {@code isOwn} is false if another member has published it. */
+    /**
+     * Stores the result of a call if the call has an ID, and answers the callers that repeated it. {@code isOwn} is
+     * false if the result came from another member.
+     */
     void learn(long index, ByteBuffer result, boolean isOwn) {
         ids.byIndex(index).filter(call -> call.result == null).ifPresent(call -> {
             byte[] copy = ServiceOperation.copy(result);
@@ -299,7 +321,10 @@ final class ReplicatedService implements ReplicationContext {
         });
     }
 
-    /** If the group is busy, the caller times out and may ask again. */
+    /**
+     * Submits a result, or a request for one, to the log without retrying. If the group is busy, the caller times out
+     * and may repeat the call.
+     */
     private void publish(long index, byte[] result) {
         if (machine.isMember()) {
             machine.context().submit(EntryCodec.result(name(), index, result), Delivery.ATOMIC);
@@ -329,7 +354,7 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    /** The replicas have confirmed the result that this member's object has computed. */
+    /** Passes a result of this member's object to the replication algorithm, after the replicas have confirmed it. */
     void executed(ServiceCall call, Optional<ByteBuffer> result) {
         result.ifPresentOrElse(known -> replication.executed(call, known), () -> replication.skipped(call));
     }
@@ -353,7 +378,8 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /**
-     * The member that should execute this request without the log; empty unless its method is read-only. Any thread.
+     * Returns the member that should execute this request without the log, or empty unless the request's method is
+     * read-only. May be called on any thread.
      */
     Optional<MemberId> reader(byte[] request) {
         return publishedReader
@@ -361,7 +387,7 @@ final class ReplicatedService implements ReplicationContext {
                 .map(Replica::member);
     }
 
-    /** This member's object, if it may execute this request without the log. */
+    /** Returns this member's object if it may execute this request without the log. */
     Optional<AttachedObject> objectFor(byte[] request) {
         return reader(request)
                 .filter(reader -> reader.equals(self()) && local().isServing())
@@ -370,7 +396,10 @@ final class ReplicatedService implements ReplicationContext {
 
     // ---- replicas
 
-    /** Handles a member's request to replicate the service. Returns why it is refused; empty if it is accepted. */
+    /**
+     * Handles a member's request to replicate the service. Returns the reason if the request is refused, or empty if it
+     * is accepted.
+     */
     Optional<String> replicate(MemberId member, ReplicaRequest request, long index) {
         Optional<String> clash = descriptor.incompatibility(request.descriptor());
         if (clash.isEmpty()) {
@@ -390,7 +419,10 @@ final class ReplicatedService implements ReplicationContext {
         return clash;
     }
 
-    /** A member's object has loaded the state. */
+    /**
+     * Applies a member's report that its object has loaded the state. The replica then starts to serve, or stands by if
+     * it belongs to another release.
+     */
     void serve(MemberId member, long since, boolean acceptsReplay, long index) {
         Optional<Replica> loaded =
                 replicas.of(member).filter(replica -> replica.is(Role.LOADING) && replica.since() == since);
@@ -400,7 +432,8 @@ final class ReplicatedService implements ReplicationContext {
             releases.loaded(loaded.get(), index);
             return;
         } else if (acceptsReplay) {
-            // This object has another state than the log defines. No other object may serve until that state is saved.
+            // The replay was accepted despite differing results, so this object's state differs from the state that the
+            // log defines. No other object may serve until this state is saved.
             boolean isAlone = serving.isEmpty();
             replicas.removeIf(replica -> isAlone || replica.member().equals(member));
             if (!isAlone) {
@@ -413,7 +446,7 @@ final class ReplicatedService implements ReplicationContext {
         replicas.put(loaded.get().withRole(Role.READY, index));
     }
 
-    /** A member's object has stopped. */
+    /** Applies a member's report that its object has stopped, and removes the member's replica. */
     void retire(MemberId member, Retirement why, long index) {
         Optional<Replica> retired = replicas.of(member);
         if (retired.isEmpty()) {
@@ -423,10 +456,11 @@ final class ReplicatedService implements ReplicationContext {
         state.abandonIncoming(member::equals);
         checkpoints.failures().retry();
         if (!replicas.has(Role.READY) && !callers.isEmpty()) {
-            // In an update, the next object answers these callers.
+            // Do not fail the callers yet, because during an update the next object will answer them.
             machine.limitWait(this::failCallersIfAbandoned);
         }
-        // An object of another release has executed no calls, so it has nothing to save, and no call has failed it.
+        // Treat an object of another release as simply withdrawn. It has executed no calls, so it has nothing to save
+        // and no call can have made it fail.
         switch (releases.isCurrent(retired.get()) ? why.cause() : Retirement.Cause.WITHDRAWN) {
             case WITHDRAWN -> {}
             case SAVING -> replicas.put(retired.get().withRole(Role.SAVING, index));
@@ -443,8 +477,8 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /**
-     * The last replica has failed, possibly at a call that makes every object fail. No caller has seen an effect of the
-     * calls that are not confirmed, so the service can continue without them.
+     * Discards the unconfirmed calls after the last replica has failed, because one of them may make every object fail.
+     * This is safe, since no caller has seen an effect of an unconfirmed call.
      */
     private void discardUnconfirmedCalls(String reason) {
         countVotes(List.of());
@@ -458,7 +492,8 @@ final class ReplicatedService implements ReplicationContext {
             ids.remove(call);
         }
         if (!discarded.isEmpty()) {
-            // The objects that are loading or saving may have executed these calls.
+            // Remove the replicas that are loading or saving, because their objects may have executed the discarded
+            // calls.
             replicas.removeIf(releases::isCurrent);
         }
     }
@@ -475,7 +510,7 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    /** Draws all conclusions from a change of the replicas or of the checkpoint. */
+    /** Updates all state that depends on the replicas or the checkpoint, after either has changed. */
     void settle() {
         List<Replica> ready = replicas.with(Role.READY);
         List<MemberId> before = serving;
@@ -511,14 +546,14 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    /** The service was removed, or this member stops following it. */
+    /** Fails all waiting callers, because the service was removed or this member stops following it. */
     void end(String why) {
         lostAll(why);
         ids.giveUpAll();
         checkpoints.failCallers(new OutcomeUnknownException(why));
     }
 
-    // ---- requests of the algorithm
+    // ---- methods that the replication algorithm calls
 
     @Override
     public MemberId self() {
@@ -615,7 +650,7 @@ final class ReplicatedService implements ReplicationContext {
         refusal = Optional.of(why);
     }
 
-    /** The service as users see it. Any thread. */
+    /** Returns the service as the public API presents it. May be called on any thread. */
     ServiceInfo info() {
         ServiceInfo last = publishedInfo;
         return new ServiceInfo(

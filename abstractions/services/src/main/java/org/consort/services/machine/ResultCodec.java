@@ -54,8 +54,8 @@ final class ResultCodec {
     }
 
     /**
-     * Encodes an exception as its message and the names of its class and superclasses: the caller may know only one of
-     * the last.
+     * Encodes an exception as its message and the names of its class and superclasses. The superclasses are included
+     * because the caller may have only one of them, and not the class itself.
      */
     static ByteBuffer thrown(Throwable failure) {
         List<String> names = new ArrayList<>();
@@ -72,7 +72,10 @@ final class ResultCodec {
                 .buffer();
     }
 
-    /** The message of an exception that user code has thrown. Asking for the message runs user code too. */
+    /**
+     * Returns the message of an exception that user code has thrown. Guards against {@code getMessage} throwing,
+     * because that method is user code too.
+     */
     static String message(Throwable failure) {
         try {
             return String.valueOf(failure.getMessage());
@@ -107,8 +110,9 @@ final class ResultCodec {
     }
 
     /**
-     * A hash by which replicas compare their results. It detects results that differ by mistake, not by malice.
-     * Messages and descriptions don't count: they may differ between releases, and even between runs of the JVM.
+     * Returns the hash by which replicas compare their results. It detects accidental differences, not malicious ones.
+     * Exception messages and service descriptions are not hashed, because they may differ between releases and even
+     * between runs of the JVM.
      */
     static long hash(ByteBuffer result) {
         ByteReader in = ByteReader.of(result);
@@ -126,7 +130,10 @@ final class ResultCodec {
         return hash;
     }
 
-    /** Describes a result that is an exception or a refusal. Empty for a value, which may be confidential. */
+    /**
+     * Describes a result that is an exception or a refusal. Returns an empty string for a normal value, because the
+     * value may be confidential.
+     */
     static String failure(ByteBuffer result) {
         ByteReader in = ByteReader.of(result);
         return switch (in.getByte()) {

@@ -16,11 +16,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the results of calls from the replicas' votes, in the order of the calls (output voting; Schneider 1990, §4).
- * No caller gets a result before it is confirmed here. So the log has a digest of every acknowledged result, and each
- * object that executes the call later is checked against it. Replicated state; group's thread.
+ * No caller gets a result before it is confirmed here. The log therefore has a digest of every acknowledged result, and
+ * each object that executes the call later is checked against it. This is replicated state, accessed only on the
+ * group's thread.
  *
- * <p>The digest of a majority of the serving replicas is confirmed. The longest-serving replica breaks a tie. A vote
- * counts only if its replica has agreed with all earlier results.
+ * <p>A digest is confirmed when a majority of the serving replicas has voted for it. The longest-serving replica breaks
+ * a tie. A vote counts only if its replica has agreed with all earlier results.
  */
 final class ResultVotes {
 
@@ -64,9 +65,10 @@ final class ResultVotes {
     /**
      * Confirms all calls that have enough votes.
      *
-     * @param replicas those that serve, longest-serving first
-     * @param staying those replicas that are not leaving. They can decide alone; see {@link Departures}
-     * @param confirmed gets the index of each confirmed call, and a member that has voted for its result
+     * @param replicas the serving replicas, longest-serving first
+     * @param staying the serving replicas that are not leaving. Their votes alone can decide a call; see
+     *     {@link Departures}
+     * @param confirmed receives the index of each confirmed call, and a member that has voted for its result
      * @return whether any call was confirmed
      */
     boolean count(List<MemberId> replicas, List<MemberId> staying, BiConsumer<Long, MemberId> confirmed) {
@@ -90,10 +92,11 @@ final class ResultVotes {
         return confirmedIndex != before;
     }
 
-    /** A member whose vote has won; empty if more votes are needed. */
+    /** Returns a member that voted for the winning result, or empty if more votes are needed. */
     private Optional<MemberId> winner(Poll poll, List<MemberId> replicas) {
         if (replicas.isEmpty()) {
-            // Nobody is left to contradict. The last checkpoint of a withdrawn object may include these calls.
+            // No serving replica is left to disagree, so any valid vote wins. The final checkpoint of a withdrawn
+            // object may include these calls.
             return poll.votes().keySet().stream()
                     .filter(voter -> validVote(poll, voter) != null)
                     .findFirst();

@@ -6,7 +6,7 @@ import org.consort.spi.ByteWriter;
 /**
  * Why a member's object stops being a replica.
  *
- * @param reason for a failure, a message for operators
+ * @param reason a message for operators if the object has failed, otherwise empty
  */
 record Retirement(Cause cause, String reason) {
 
@@ -14,13 +14,13 @@ record Retirement(Cause cause, String reason) {
     static final Retirement SAVING = new Retirement(Cause.SAVING, "");
 
     enum Cause {
-        /** Its registration was closed, and the member has nothing more to do. */
+        /** The object's registration was closed, and the member has nothing more to do. */
         WITHDRAWN,
-        /** Its registration was closed, and the member has the object's last checkpoint to write. */
+        /** The object's registration was closed, and the member still has to write the object's final checkpoint. */
         SAVING,
-        /** It has thrown an {@link Error}, can't load the state, or has fallen too far behind. */
+        /** The object has thrown an {@link Error}, cannot load the state, or has fallen too far behind. */
         FAILED,
-        /** Its results differ from the confirmed results. */
+        /** The object's results differ from the confirmed results. */
         DIFFERS
     }
 

@@ -25,7 +25,10 @@ final class RunningCall {
         this.chain = chain;
     }
 
-    /** The services that wait for this call, outermost first, and then its own service. */
+    /**
+     * Returns the chain of services that are waiting for this call, outermost first, followed by the call's own
+     * service.
+     */
     List<String> chain() {
         return chain;
     }
@@ -34,12 +37,18 @@ final class RunningCall {
         return method.isAsynchronous();
     }
 
-    /** Gives an asynchronous call a timeout for as long as this call runs. That ends a deadlock between the two. */
+    /**
+     * Registers an asynchronous call that this call may be waiting for. The asynchronous call times out if this call
+     * keeps running, which breaks a possible deadlock between the two.
+     */
     void mayWaitFor(PendingCall call) {
         dependencies.add(new Dependency(call, seconds.get()));
     }
 
-    /** Called once a second. Reports the calls whose timeout has expired. */
+    /**
+     * Advances the call's clock by one second, and reports the awaited calls whose timeout has expired. Must be called
+     * once a second.
+     */
     void tick(Consumer<PendingCall> expired) {
         int now = seconds.incrementAndGet();
         for (var all = dependencies.iterator(); all.hasNext(); ) {
@@ -58,7 +67,7 @@ final class RunningCall {
         return seconds.get() >= Services.DEFAULT_TIMEOUT.toSeconds();
     }
 
-    /** A message for operators if the call is stalled; otherwise empty. */
+    /** Returns a message for operators if the call is stalled, otherwise an empty string. */
     String why() {
         return seconds.get() < STALLED_SECONDS
                 ? ""

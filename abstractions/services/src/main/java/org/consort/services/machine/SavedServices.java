@@ -13,8 +13,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * The services of a snapshot that {@link StateSnapshot} wrote. Checks each length, and allocates no more memory than
- * bytes have arrived.
+ * The services of a snapshot that {@link StateSnapshot} wrote. Reading validates each length, and allocates memory only
+ * for bytes that have actually arrived.
  */
 record SavedServices(long index, List<ReplicatedService> services, Map<MemberId, Boolean> leaving) {
 
@@ -26,7 +26,7 @@ record SavedServices(long index, List<ReplicatedService> services, Map<MemberId,
     /**
      * Reads a snapshot.
      *
-     * @throws IOException if it ends too soon or is invalid
+     * @throws IOException if the snapshot is truncated or invalid
      */
     static SavedServices read(InputStream from, Maker maker) throws IOException {
         return StateSnapshot.FORMAT.read(from, in -> {

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 /** Runs tasks one at a time and in order on any worker threads. Thread-safe. */
 final class SequentialExecutor {
 
-    /** After this many tasks the worker is free for others. */
+    /** The number of tasks that a worker thread runs in a row before it is released for other work. */
     private static final int TURN = 64;
 
     private final Queue<Runnable> tasks;
@@ -20,8 +20,8 @@ final class SequentialExecutor {
     }
 
     /**
-     * Shares its queue with the object's earlier executors. Their tasks refer to an old bundle only until they have
-     * run.
+     * Creates an executor that shares its queue with the object's earlier executors. Their tasks keep an old bundle
+     * alive only until they have run.
      */
     SequentialExecutor(ObjectProgress progress) {
         tasks = progress.field("tasks", new ConcurrentLinkedQueue<>());
@@ -32,7 +32,7 @@ final class SequentialExecutor {
      * Adds a task.
      *
      * @param task must not throw
-     * @param workers executes the tasks that it is given, at some time
+     * @param workers runs a given task on a worker thread at some later time
      */
     void post(Runnable task, Consumer<Runnable> workers) {
         tasks.add(task);
@@ -48,7 +48,7 @@ final class SequentialExecutor {
 
     private void run(Consumer<Runnable> workers) {
         for (int i = 0; i < TURN; i++) {
-            // The task before may have left its thread interrupted.
+            // Clear the interrupt flag, which the previous task may have left set.
             Thread.interrupted();
             tasks.remove().run();
             if (waiting.decrementAndGet() == 0) {

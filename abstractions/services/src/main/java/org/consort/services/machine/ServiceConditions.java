@@ -11,13 +11,16 @@ import org.consort.service.Services;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.StateChange;
 
-/** The conditions of one service at this node. Group's thread. */
+/** Raises and clears the conditions that report one service's problems at this node. Runs on the group's thread. */
 final class ServiceConditions {
 
-    /** A service that is smaller than this is not what fills the memory budget. */
+    /**
+     * The minimum size of a service's state for a warning about the memory budget. A smaller service is not the cause
+     * of a full budget.
+     */
     private static final long NOTABLE_BYTES = 1 << 20;
 
-    /** What a condition is about. A service has at most one condition of each topic. */
+    /** The subject of a condition. A service has at most one condition per topic. */
     private enum Topic {
         REPLICA,
         STANDBY,
@@ -33,7 +36,7 @@ final class ServiceConditions {
     private final String name;
     private final Map<Topic, Condition> raised = new EnumMap<>(Topic.class);
 
-    /** Set until the log has this member's report of a failed checkpoint. */
+    /** True from the failure of a checkpoint until this member's report of that failure is in the log. */
     private boolean isReportingFailure;
 
     ServiceConditions(StateMachineContext context, String name) {
@@ -74,7 +77,11 @@ final class ServiceConditions {
                         () -> clear(Topic.STANDBY));
     }
 
-    /** @param names empty if no field differs */
+    /**
+     * Raises a condition if the object's initial field values differ from those of another object of the same release.
+     *
+     * @param names the differing fields, or an empty list to clear the condition
+     */
     void showDifferingFields(List<String> names) {
         if (names.isEmpty()) {
             clear(Topic.FIELDS);
@@ -109,7 +116,11 @@ final class ServiceConditions {
         clear(Topic.REPLAY);
     }
 
-    /** @param why empty if no call is stalled */
+    /**
+     * Raises a condition for a stalled call.
+     *
+     * @param why a description of the stalled call, or an empty string to clear the condition
+     */
     void showStall(String why) {
         if (why.isEmpty()) {
             clear(Topic.STALL);
@@ -147,24 +158,30 @@ final class ServiceConditions {
         raise(Topic.CHANGE, Kind.MODEL_DEGRADED, LocalReplica.whyUndone(cause), Optional.of(cause));
     }
 
-    /** Ends the conditions that only an attached object can have. */
+    /** Clears the conditions that apply only while an object is attached. */
     void clearObject() {
         clear(Topic.CHANGE);
         clear(Topic.REPLAY);
     }
 
-    /** Only the member whose object has failed can log the stack trace. */
+    /**
+     * Raises the condition for a failed checkpoint without waiting for the log, because only the member whose object
+     * has failed can log the stack trace.
+     */
     void showCheckpointFailure(String reason, Throwable cause) {
         isReportingFailure = true;
         raise(Topic.STATE, Kind.MODEL_DEGRADED, whyNoCheckpoint(reason), Optional.of(cause));
     }
 
-    /** This member's report of a failed checkpoint is in the log. */
+    /** Called when this member's report of a failed checkpoint has reached the log. */
     void failureReported() {
         isReportingFailure = false;
     }
 
-    /** Shows the problems of the state, which all members share. Returns true if they depend on the memory budget. */
+    /**
+     * Raises or clears the condition for problems of the replicated state, which all members share. Returns true if the
+     * condition depends on the memory budget and must be checked again later.
+     */
     boolean showState(ReplicatedService service) {
         long sizeBytes = service.state().checkpoint().sizeBytes();
         if (!service.checkpoints().failures().reason().isEmpty()) {
@@ -191,7 +208,7 @@ final class ServiceConditions {
         return false;
     }
 
-    /** The service was removed. */
+    /** Clears the condition about the replicated state, because the service was removed. */
     void clearState() {
         isReportingFailure = false;
         clear(Topic.STATE);

@@ -20,7 +20,7 @@ record ServiceDescriptor(
         return stateful && isActive();
     }
 
-    /** Why an object with another descriptor can't replicate this service; empty if it can. */
+    /** Returns the reason why an object with the other descriptor cannot replicate this service, or empty if it can. */
     Optional<String> incompatibility(ServiceDescriptor other) {
         if (!algorithm.equals(other.algorithm)) {
             return Optional.of(differs("algorithm", algorithm, other.algorithm));
@@ -37,7 +37,7 @@ record ServiceDescriptor(
                 + "': register all its objects with the same settings";
     }
 
-    /** The service as users see it. */
+    /** Returns the service as the public API presents it. */
     ServiceInfo info(long generation, List<ServiceInfo.Replica> replicas) {
         return new ServiceInfo(name, algorithm, interfaces, generation, replicas, 0, 0, "");
     }

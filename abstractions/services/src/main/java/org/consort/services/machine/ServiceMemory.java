@@ -3,11 +3,11 @@ package org.consort.services.machine;
 import org.consort.spi.model.MemoryBudget;
 
 /**
- * The services' part of the memory budget. Group's thread.
+ * Tracks the services' share of the memory budget. Accessed only on the group's thread.
  *
- * <p>A member with a replica holds a state up to three times: in the object, in the last checkpoint, and in the next
- * checkpoint while that is written. A state counts one and a half times, so all states together may take a quarter of
- * the heap.
+ * <p>A member with a replica holds up to three copies of a state: in the object, in the last checkpoint, and in the
+ * next checkpoint while that is being written. A state is charged at one and a half times its size, so all states
+ * together may take a quarter of the heap.
  */
 final class ServiceMemory {
 
@@ -24,7 +24,9 @@ final class ServiceMemory {
         budget.reportState(chargedBytes);
     }
 
-    /** How large the checkpoint of a service may become that has been charged this much. */
+    /**
+     * Returns how large a service's checkpoint may become, given the bytes that are currently charged to that service.
+     */
     long limitBytes(long ownChargedBytes) {
         return Math.max(0, budget.stateLimitBytes() - (chargedBytes - ownChargedBytes)) / 3 * 2;
     }

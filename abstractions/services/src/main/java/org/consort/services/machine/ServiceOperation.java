@@ -48,7 +48,7 @@ final class ServiceOperation {
         return new ServiceOperation(call.index(), history, call.origin(), components, copy(call.request()));
     }
 
-    /** A change has no result to agree on, so it is confirmed at once. */
+    /** Creates the operation for a state change. A change has no result to agree on, so it is confirmed immediately. */
     static ServiceOperation of(StateChange change, long index, long before, long digest) {
         ServiceOperation operation = new ServiceOperation(
                 index, history(before, index, change.bytes()), null, Set.of(), copy(change.bytes()));
@@ -57,8 +57,8 @@ final class ServiceOperation {
     }
 
     /**
-     * Extends a {@link #history()}. An index alone identifies no state, because a group that has lost entries uses
-     * their indexes again.
+     * Returns the {@link #history()} hash after one more operation. The hash is needed because a log index alone does
+     * not identify a state: a group that has lost entries reuses their indexes.
      */
     static long history(long before, long index, ByteBuffer bytes) {
         return mix(mix(before + index) + CallIds.checksum(bytes.duplicate()));
@@ -83,7 +83,8 @@ final class ServiceOperation {
     }
 
     /**
-     * The parts of arguments and results that all replicas knew when the call was ordered; see {@link OfferedMethods}.
+     * Returns the IDs of the parts of arguments and results that all replicas supported when the call was ordered; see
+     * {@link OfferedMethods}.
      */
     Set<Integer> components() {
         return components;
@@ -108,7 +109,7 @@ final class ServiceOperation {
         isConfirmed = true;
     }
 
-    /** Whether the replicas have agreed on other results than those with this digest. */
+    /** Returns true if the operation is confirmed, and the agreed digest differs from the given digest. */
     boolean contradicts(long ownDigest) {
         return isConfirmed && digest != ownDigest;
     }
@@ -124,7 +125,7 @@ final class ServiceOperation {
     /**
      * Writes operations.
      *
-     * @param confirmedIndex the last call that was confirmed when the snapshot was taken
+     * @param confirmedIndex the index of the last call that was confirmed when the snapshot was taken
      */
     static void write(ByteStreamWriter out, List<ServiceOperation> operations, long confirmedIndex) throws IOException {
         out.fields().putInt(operations.size());

@@ -16,8 +16,8 @@ import org.consort.models.encoding.PlainEncoding;
 import org.consort.spi.MalformedException;
 
 /**
- * The properties of an object. Their values have the types that OSGi allows for service properties: texts, numbers,
- * booleans and characters; arrays and collections of these.
+ * The properties of an object. Their values have the types that OSGi allows for service properties: strings, numbers,
+ * booleans and characters, as well as arrays and collections of them.
  *
  * @param bytes the encoded properties; equal properties have equal bytes
  * @param values the properties by name
@@ -40,7 +40,7 @@ record ServiceProperties(byte[] bytes, Map<String, Object> values) {
             Boolean.class,
             Character.class);
 
-    /** A type is encoded as its position. */
+    /** The supported value types. A type is encoded as its position in this list. */
     private static final List<Class<?>> TYPES = Stream.<Function<Class<?>, Class<?>>>of(
                     scalar -> scalar,
                     Class::arrayType,
@@ -50,9 +50,9 @@ record ServiceProperties(byte[] bytes, Map<String, Object> values) {
             .toList();
 
     /**
-     * Encodes properties. Those with values of other types are left out.
+     * Encodes properties. A property whose value has an unsupported type is left out.
      *
-     * @throws IllegalArgumentException if they are too large
+     * @throws IllegalArgumentException if the properties are too large
      */
     static ServiceProperties of(Map<String, Object> given) {
         BoundedOutput out = new BoundedOutput(MAX_BYTES);
@@ -73,7 +73,10 @@ record ServiceProperties(byte[] bytes, Map<String, Object> values) {
         }
     }
 
-    /** An array of the elements' type; if they have several types, one of objects. */
+    /**
+     * Converts a collection to an array of its elements' type, or to an {@code Object[]} if the elements do not share a
+     * supported type.
+     */
     private static Object array(Collection<?> values) {
         Optional<Class<?>> type = SCALARS.stream()
                 .filter(scalar -> values.stream().allMatch(scalar::isInstance))

@@ -15,24 +15,31 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.ServiceCall;
 
 /**
- * The state of a service as bytes: a checkpoint, and the operations since. It is replicated state, so every member has
- * it, with or without an object. An object is only a copy: it can be discarded at any time, and be restored from here.
- * Group's thread.
+ * The state of a service as bytes: a checkpoint, and the operations since that checkpoint. It is replicated state, so
+ * every member has it, with or without an object. An object is only a copy: it can be discarded at any time, and
+ * restored from this state. Accessed only on the group's thread.
  */
 final class ServiceState {
 
-    /** A checkpoint is due when the operations take this many bytes, or a quarter of the last checkpoint's size. */
+    /**
+     * A checkpoint is due when the operations take this many bytes, or a quarter of the last checkpoint's size if that
+     * is more.
+     */
     static final long CHECKPOINT_BYTES = 512 << 10;
 
     /**
-     * Calls wait for the next checkpoint when the operations exceed half of the last checkpoint's size by this much.
+     * Calls are refused until the next checkpoint when the operations exceed half of the last checkpoint's size by this
+     * many bytes.
      */
     private static final long BACKLOG_BYTES = 32 << 20;
 
-    /** A few large calls must not make all later calls look large. */
+    /**
+     * The minimum number of operations over which the typical growth is averaged, so that a few large calls do not make
+     * all later calls look large.
+     */
     private static final int MIN_GROWTH_SAMPLE = 64;
 
-    /** A checkpoint of which the first chunks are in the log. */
+    /** An incomplete checkpoint, whose first chunks are in the log. */
     record Incoming(MemberId writer, long through, int checksum, List<Chunk> chunks) {}
 
     private final Deque<ServiceOperation> operations = new ArrayDeque<>();
@@ -41,15 +48,18 @@ final class ServiceState {
     private long operationBytes;
     private int calls;
 
-    /** By how much the state has grown with each operation when its size was last measured. */
+    /** The average growth of the state per operation, as of the last measurement of its size. */
     private long growthBytes;
 
-    /** The same, but lower if there were only a few operations. Calls are refused only on this evidence. */
+    /**
+     * A conservative estimate of the growth per operation, which is lower than {@code growthBytes} if only a few
+     * operations were measured. Only this estimate is used to refuse calls.
+     */
     private long typicalGrowthBytes;
 
     /**
-     * The last index at which the release has changed, or an operator has accepted a replay. An object that stopped
-     * before this index may have another state.
+     * The last log index at which the release changed or an operator accepted a replay. An object that stopped before
+     * this index may have a diverged state.
      */
     private long forkIndex;
 
@@ -141,7 +151,10 @@ final class ServiceState {
         incoming = incoming.filter(partial -> partial.through() > through);
     }
 
-    /** The state had this size after this many operations since the checkpoint. */
+    /**
+     * Updates the growth estimates from a measurement: the state had this size after this many operations since the
+     * checkpoint.
+     */
     void measured(long sizeBytes, int operationCount) {
         long grown = Math.max(0, sizeBytes - checkpoint.sizeBytes());
         growthBytes = grown / Math.max(1, operationCount);
@@ -185,8 +198,8 @@ final class ServiceState {
     }
 
     /**
-     * Whether the operations justify a checkpoint. Only a checkpoint shows how large the state is, so a state that is
-     * expected to grow is saved more often as it approaches its limit.
+     * Returns true if enough operations have accumulated to justify a checkpoint. Only a checkpoint reveals the size of
+     * the state, so a state that is expected to grow is saved more often as it approaches its limit.
      */
     boolean isCheckpointDue(long limitBytes) {
         long size = checkpoint.sizeBytes();
@@ -195,18 +208,24 @@ final class ServiceState {
                 || growthBytes * operations.size() >= Math.max(CHECKPOINT_BYTES, toleratedGrowth);
     }
 
-    /** Whether so much has happened since the last checkpoint that calls have to wait for the next checkpoint. */
+    /**
+     * Returns true if the operations, or the estimated growth, since the last checkpoint are so large that calls have
+     * to wait for the next checkpoint.
+     */
     boolean isCheckpointOverdue() {
         return Math.max(operationBytes, typicalGrowthBytes * operations.size())
                 > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES;
     }
 
-    /** How much memory a call is expected to take, as an operation or in the object. */
+    /**
+     * Returns the memory that a call is expected to take, either as a stored operation or as growth of the object,
+     * whichever is more.
+     */
     long costBytes(ServiceCall call) {
         return Math.max(call.request().remaining() + ServiceOperation.OVERHEAD_BYTES, typicalGrowthBytes);
     }
 
-    /** What the state takes from the memory budget; see {@link ServiceMemory}. */
+    /** Returns the number of bytes that the state is charged against the memory budget; see {@link ServiceMemory}. */
     long chargedBytes() {
         return checkpoint.sizeBytes() + Math.max(checkpoint.sizeBytes() / 2, operationBytes);
     }

@@ -36,8 +36,8 @@ import org.consort.spi.service.ServiceInvoker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The API object that users call. It turns calls into log entries, and results into values and exceptions. Any thread;
- * it stays valid when the member rejoins under a new incarnation.
+ * The API object that users call. It turns calls into log entries, and results into values and exceptions. It is
+ * thread-safe, and stays valid when the member rejoins under a new incarnation.
  */
 final class ServicesApi implements Services, ServiceInvoker {
 
@@ -272,7 +272,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         if (isEarly) {
             return submitWhenJoined(invocation.service(), encoding.get().name(), request);
         }
-        // A blocking call does not complete on the callback thread, so a callback may wait for it.
+        // The future of a blocking call is not completed on the callback thread, so a callback may safely wait for it.
         CompletableFuture<ByteBuffer> answer =
                 blocks ? new CallbackFuture<>(() -> {}) : at.get().context().future();
         PendingCall caller = new PendingCall(invocation.service(), "", answer, blocks);
@@ -286,7 +286,7 @@ final class ServicesApi implements Services, ServiceInvoker {
     private CompletableFuture<?> joined() {
         CompletableFuture<?> known = joined;
         if (known == null) {
-            // The group can't be asked yet when this object is created.
+            // Fetch the future lazily, because the group cannot be queried yet while this object is being created.
             known = group.joined();
             joined = known;
         }
@@ -307,7 +307,10 @@ final class ServicesApi implements Services, ServiceInvoker {
         return caller.result();
     }
 
-    /** A method that returns a future may continue on any thread, and call its own service from there. */
+    /**
+     * Returns the service's running asynchronous call, if any, as a possible origin of a new call to that service. A
+     * method that returns a future may continue on any thread, and call its own service from there.
+     */
     private Optional<RunningCall> suspectedCaller(String service) {
         return registry.registered(service)
                 .flatMap(object -> object.invoker().running())

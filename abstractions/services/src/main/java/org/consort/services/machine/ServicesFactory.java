@@ -16,7 +16,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 
-/** Makes the services model. The host finds the factory as an OSGi service or on the class path. */
+/** Creates the services model. The host finds the factory as an OSGi service or on the class path. */
 @Component(service = ModelFactory.class, property = "consort.abstraction=" + ServicesFactory.NAME)
 public final class ServicesFactory implements ModelFactory {
 

@@ -43,7 +43,8 @@ final class ServicesModel implements Model {
 
     @Override
     public Map<String, Object> detach() {
-        // Proxies can still be created. The next version refuses the calls that it can't encode.
+        // Let the type check pass during the update, so that proxies can still be created. The next version refuses the
+        // calls that it cannot encode.
         return Map.of("list", Map.copyOf(api.list()), "check", true, "hasLeft", false, "statistics", api.statistics());
     }
 }

@@ -36,10 +36,10 @@ import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ServiceCall;
 
 /**
- * The replicated state machine of the model: passes log entries to the services that they are for, and runs their
- * timers. Group's thread, except where a method says otherwise.
+ * The replicated state machine of the services model. It routes each log entry to its service, and runs the services'
+ * timers. Runs on the group's thread unless a method is documented otherwise.
  *
- * <p>While a replica waits for its turn or for its next try, the machine ticks twice a second.
+ * <p>While a replica is waiting for its turn or for a retry, the state machine ticks twice a second.
  */
 final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
@@ -59,7 +59,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private final Set<LocalReplica> ticking = new LinkedHashSet<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
 
-    /** The tasks that end waits for results. All waits are equally long, so the oldest task is due first. */
+    /**
+     * The timeout tasks of callers that wait for results. All timeouts have the same length, so the oldest task is due
+     * first.
+     */
     private final Deque<Runnable> repeatTimeouts = new ArrayDeque<>();
 
     private Optional<View> view = Optional.empty();
@@ -89,7 +92,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return departures;
     }
 
-    /** Any thread. */
+    /** Returns the router for this node's calls. May be called on any thread. */
     CallRouter router() {
         return router;
     }
@@ -98,7 +101,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return view.orElseThrow();
     }
 
-    /** The members of the group. */
+    /** Returns the members of the current view. */
     List<MemberId> present() {
         return present;
     }
@@ -116,7 +119,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return registry.registered(name);
     }
 
-    /** Any thread. */
+    /** Returns the service with this name, if it exists. May be called on any thread. */
     Optional<ReplicatedService> service(String name) {
         return Optional.ofNullable(services.get(name));
     }
@@ -129,14 +132,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         return localReplicas.computeIfAbsent(name, key -> new LocalReplica(this, key));
     }
 
-    /** The present services, as users see them. Any thread. */
+    /** Returns the current services as the public API presents them. May be called on any thread. */
     Map<String, ServiceInfo> list() {
         Map<String, ServiceInfo> list = new TreeMap<>();
         services.forEach((name, service) -> list.put(name, service.info()));
         return list;
     }
 
-    /** The name of the encoding of a service's requests; empty if this member does not know the service. Any thread. */
+    /**
+     * Returns the name of the encoding of a service's requests, or empty if the service does not exist at this member.
+     * May be called on any thread.
+     */
     Optional<String> encoding(String service) {
         return service(service)
                 .map(replicatedService -> replicatedService.descriptor().encoding());
@@ -256,8 +262,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     /**
-     * An endpoint ends with its only object. Its name belongs to one run of one framework, so it would otherwise stay
-     * forever. A service whose creator has not saved a state ends too.
+     * Removes a service that has no replicas left, if it is an endpoint or if its creator never saved a state. An
+     * endpoint's name is specific to one run of one OSGi framework, so the service would otherwise stay forever.
      */
     private void removeIfEnded(ReplicatedService service) {
         if (service.canBeCreated()
@@ -381,7 +387,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             registry.names().forEach(this::changed);
         }
         if (joins && isMember()) {
-            // After this event, the member's submissions are accepted.
+            // Defer this work, because the member's submissions are accepted only after this view has been applied.
             context().execute(() -> {
                 joined = true;
                 List.copyOf(localReplicas.keySet()).stream().sorted().forEach(this::changed);
@@ -408,7 +414,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** Checks an object for a stalled call once a second, until it has nothing to do. */
+    /** Checks an object for a stalled call once a second, until the object is idle. */
     void watch(RegisteredObject object) {
         if (busy.add(object) && busy.size() == 1) {
             context().callAfter(WATCH_NANOS, WATCH);
@@ -451,7 +457,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** An object was registered under this name, or its registration was closed. */
+    /**
+     * Reconciles the local replica of a service, for example after an object was registered under this name or its
+     * registration was closed.
+     */
     void changed(String name) {
         if (serves()) {
             LocalReplica replica = localReplica(name);
@@ -464,23 +473,23 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    /** Runs a task in five seconds, which ends the wait for a result that may never come. */
+    /** Schedules a timeout task to run in five seconds. The task ends a wait for a result that may never arrive. */
     void limitWait(Runnable giveUp) {
         repeatTimeouts.add(giveUp);
         context().callAfter(REPEAT_NANOS, REPEAT);
     }
 
     /**
-     * Whether this member is in the group, so that its calls are accepted. Listeners are not notified until then. Any
-     * thread.
+     * Returns true once this member is in the group, so that its calls are accepted. Listeners are not notified until
+     * then. May be called on any thread.
      */
     boolean hasJoined() {
         return joined;
     }
 
     /**
-     * The services or their replicas have changed. Listeners get the last of the changes that were made before they
-     * were called.
+     * Schedules a notification of the listeners after the services or their replicas have changed. Notifications are
+     * coalesced: listeners receive only the latest state at the time they are called.
      */
     void notifyListeners() {
         if (joined && !notificationScheduled.getAndSet(true)) {
@@ -492,8 +501,8 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     }
 
     /**
-     * A user may close an object while no version of this model can save it. So each {@code active} object writes a
-     * checkpoint now; see {@link AttachedObject#owesCheckpoint}.
+     * Makes each {@code active} object write a checkpoint before the model is updated, because a user may close an
+     * object while no version of the model is running to save it. See {@link AttachedObject#owesCheckpoint}.
      */
     @Override
     public void prepareToUpdate() {

@@ -5,24 +5,27 @@ import org.consort.services.release.ReleaseFingerprint;
 /**
  * Why a standby replica does not serve; see {@link Releases}.
  *
- * @param message for operators
+ * @param message an explanation for operators
  */
 record StandbyStatus(State state, String message) {
 
-    /** A rollout is expected to take less time than this. */
+    /** The time after which a standby is reported as unexpected, because a rollout should have finished by then. */
     private static final int ROLLOUT_TICKS = 1200;
 
-    /** Blocking calls time out after this time. */
+    /**
+     * The time without a serving replica after which a standby is reported as unexpected. It equals the timeout of
+     * blocking calls.
+     */
     private static final int INTERRUPTION_TICKS = 60;
 
     enum State {
         /** Another release serves during a rollout. The node is ready, so that the rollout continues. */
         WAITING,
-        /** The node is ready, but the rollout does not go as expected. */
+        /** The node is ready, but the rollout is not going as expected. */
         UNEXPECTED,
         /** The replica's release is taking over. */
         TAKING_OVER,
-        /** The replica's release should serve, but can't get the state without an operator. */
+        /** The replica's release should serve, but cannot obtain the state until an operator intervenes. */
         BLOCKED
     }
 
@@ -31,8 +34,10 @@ record StandbyStatus(State state, String message) {
     }
 
     /**
-     * @param ticks for how long the replica has been standing by
-     * @param interruptedTicks for how long no replica has served
+     * Determines the status of a replica that is on standby.
+     *
+     * @param ticks the number of ticks for which the replica has been standing by
+     * @param interruptedTicks the number of ticks for which no replica has served
      */
     static StandbyStatus of(ReplicatedService service, Replica replica, int ticks, int interruptedTicks) {
         Releases releases = service.releases();

@@ -13,17 +13,17 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * Writes all services as they were at one index. It does not need the objects, because a checkpoint and the operations
- * since are bytes that never change. {@link SavedServices} reads it.
+ * Writes all services as they were at one index. It does not need the objects, because a checkpoint and the later
+ * operations are immutable bytes. {@link SavedServices} reads the result.
  *
- * @param index the last log event that the machine has applied
- * @param leaving see {@link Departures}
+ * @param index the index of the last log event that the state machine has applied
+ * @param leaving the members that are leaving; see {@link Departures}
  */
 record StateSnapshot(long index, List<Part> parts, Map<MemberId, Boolean> leaving) implements Snapshot {
 
     static final SnapshotFormat FORMAT = new SnapshotFormat(ServicesFactory.NAME, 0x43535635);
 
-    /** One service. */
+    /** The captured state of one service. */
     record Part(ServiceState state, long confirmedIndex, byte[] rest, Map<Long, byte[]> results) {}
 
     static StateSnapshot of(long index, Collection<ReplicatedService> services, Map<MemberId, Boolean> leaving) {

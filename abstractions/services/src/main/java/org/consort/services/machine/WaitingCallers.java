@@ -8,15 +8,15 @@ import java.util.TreeMap;
 import org.consort.OutcomeUnknownException;
 
 /**
- * The callers at this member whose calls of one service are in the log. They get their outcomes in the order of the
- * calls, although different replicas may provide them. Group's thread.
+ * The callers at this member whose calls of one service are in the log. The callers receive their outcomes in the order
+ * of the calls, even if different replicas provide the outcomes. Accessed only on the group's thread.
  */
 final class WaitingCallers {
 
     private final CallRouter router;
     private final NavigableMap<Long, PendingCall> callers = new TreeMap<>();
 
-    /** The outcomes that wait for those of earlier calls. */
+    /** The outcomes that are held back until the outcomes of all earlier calls have been delivered. */
     private final Map<Long, Runnable> outcomes = new HashMap<>();
 
     WaitingCallers(CallRouter router) {
@@ -31,7 +31,9 @@ final class WaitingCallers {
         callers.put(call, caller);
     }
 
-    /** Does nothing unless a caller at this member waits for this call. */
+    /**
+     * Passes the result of a call to its caller. Does nothing unless a caller at this member is waiting for the call.
+     */
     void answer(long call, ByteBuffer result) {
         PendingCall caller = callers.get(call);
         if (caller != null) {
@@ -40,7 +42,7 @@ final class WaitingCallers {
         }
     }
 
-    /** Tells the caller, if it is at this member, that the outcome of its call is unknown. */
+    /** Notifies the caller, if it is at this member, that the outcome of its call is unknown. */
     void lost(long call, String why) {
         PendingCall caller = callers.get(call);
         if (caller != null) {

@@ -22,7 +22,7 @@ import org.osgi.framework.ServiceReference;
 /**
  * An OSGi service that is to be replicated, as its properties describe it.
  *
- * @param type its interface
+ * @param type the service's interface
  * @param object the service object
  */
 record ExportedService(
@@ -49,7 +49,10 @@ record ExportedService(
     private static final Set<String> OF_FRAMEWORK =
             Set.of(Constants.OBJECTCLASS, Constants.SERVICE_ID, Constants.SERVICE_BUNDLEID, Constants.SERVICE_SCOPE);
 
-    /** The service's own properties, which its proxies have, too. Those that begin with a full stop are private. */
+    /**
+     * Returns the service's own properties, which are copied to its proxies. Properties whose names begin with a dot
+     * are private and are left out.
+     */
     static Map<String, Object> properties(ServiceReference<?> reference, String framework) {
         Map<String, Object> own = new HashMap<>(FrameworkUtil.asMap(reference.getProperties()));
         own.keySet()
@@ -65,7 +68,7 @@ record ExportedService(
     /**
      * Reads the properties of a service.
      *
-     * @throws IllegalArgumentException says which property is wrong, and which values it can have
+     * @throws IllegalArgumentException if a property is invalid; the message names the property and its valid values
      */
     static ExportedService of(Object object, Function<String, @Nullable Object> properties) {
         String algorithm = strings(properties.apply(CONFIGS)).stream()
@@ -91,11 +94,12 @@ record ExportedService(
     }
 
     /**
-     * Reads the properties of a service that names no configuration, and so was written for any provider. It is not
-     * replicated: each of its exported interfaces becomes an endpoint with this one object.
+     * Reads the properties of a service that names no configuration type, and so was written for any distribution
+     * provider. Such a service is not replicated: each of its exported interfaces becomes an endpoint that this one
+     * object serves.
      *
-     * @param id identifies the service among those of all nodes
-     * @throws IllegalArgumentException says which property is wrong
+     * @param id identifies the service uniquely across all nodes
+     * @throws IllegalArgumentException if a property is invalid; the message names the property
      */
     static List<ExportedService> endpoints(
             Object object, Function<String, @Nullable Object> properties, String defaultGroup, String id) {
@@ -136,7 +140,7 @@ record ExportedService(
         return name;
     }
 
-    /** Registers the object with the group's services, or gives it other properties if it is registered already. */
+    /** Registers the object with the group's services, or updates its properties if it is already registered. */
     Registration register(Services services, Map<String, Object> properties) {
         return register(services, type, properties);
     }

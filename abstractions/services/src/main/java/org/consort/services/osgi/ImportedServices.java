@@ -20,14 +20,15 @@ import org.osgi.framework.ServiceRegistration;
 
 /**
  * Registers proxies of a group's services as OSGi services, while any member's object serves. Each bundle gets a proxy
- * for the interface that it has loaded itself. So this node needs neither an object nor the interface.
+ * for the interface that it has loaded itself. This class therefore needs neither a local object nor access to the
+ * interface.
  */
 final class ImportedServices {
 
     /**
      * The proxies of a service.
      *
-     * @param properties those of the longest-serving object
+     * @param properties the properties of the longest-serving object
      */
     private record ServiceProxies(
             List<String> interfaces, Map<String, Object> properties, ServiceRegistration<?> registration) {}
@@ -57,7 +58,10 @@ final class ImportedServices {
         list.values().forEach(info -> served(info).ifPresent(replica -> offer(info, replica.properties())));
     }
 
-    /** The proxy stays while another release takes over, so that its consumers are not deactivated. */
+    /**
+     * Returns true if the service's proxy should stay registered. It stays while another release takes over, so that
+     * its consumers are not deactivated.
+     */
     private static boolean keepsProxy(ServiceInfo info) {
         List<ServiceInfo.Role> roles =
                 info.replicas().stream().map(ServiceInfo.Replica::role).toList();
@@ -66,7 +70,7 @@ final class ImportedServices {
                 || roles.containsAll(List.of(ServiceInfo.Role.SAVING, ServiceInfo.Role.STANDBY));
     }
 
-    /** The longest-serving object; empty if none serves. */
+    /** Returns the longest-serving replica, or empty if no replica serves. */
     private static Optional<ServiceInfo.Replica> served(ServiceInfo info) {
         return info.replicas().stream()
                 .filter(replica -> replica.role() == ServiceInfo.Role.READY)
@@ -74,7 +78,7 @@ final class ImportedServices {
     }
 
     private void offer(ServiceInfo info, Map<String, Object> own) {
-        // The bundles of this framework use an endpoint's own object.
+        // Register no proxy for an endpoint that this framework exports, because local bundles use the original object.
         if (info.name().startsWith(ServiceSpec.ENDPOINT_PREFIX)
                 && framework.equals(own.get(ExportedService.FRAMEWORK))) {
             return;
@@ -110,7 +114,7 @@ final class ImportedServices {
             try {
                 proxies.registration().unregister();
             } catch (IllegalStateException e) {
-                // The bundle that registered it has stopped, which has unregistered its services.
+                // The registering bundle has stopped, so the framework has already unregistered its services.
                 return;
             }
         }

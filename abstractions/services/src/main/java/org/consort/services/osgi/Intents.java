@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 /** The intents of the Remote Services specification (OSGi Compendium, 100.6 and 100.7) that Consort implements. */
 final class Intents {
 
-    /** DTOs and the other basic types, and a timeout. */
+    /** The intent for DTOs and the other basic data types, and for a call timeout. */
     static final String BASIC = "osgi.basic";
 
-    /** Methods that return a future or a promise. */
+    /** The intent for methods that return a future or a promise. */
     static final String ASYNC = "osgi.async";
 
     /** The property with the intents that a service provides. */
@@ -25,7 +25,7 @@ final class Intents {
 
     private Intents() {}
 
-    /** Those of Consort, and those that the service implements itself. */
+    /** Returns the intents that Consort provides, together with the intents that the service implements itself. */
     static Set<String> provided(Function<String, @Nullable Object> properties) {
         Set<String> provided = new TreeSet<>(List.of(BASIC, ASYNC));
         provided.addAll(ExportedService.strings(properties.apply(PROVIDED)));

@@ -47,7 +47,10 @@ final class RemoteProxy implements InvocationHandler {
         this.timeout = timeout;
     }
 
-    /** Creates a proxy of a service. Without a timeout, only blocking calls have one. */
+    /**
+     * Creates a proxy of a service. If no timeout is given, blocking calls use the default timeout and asynchronous
+     * calls have none.
+     */
     static <T> T of(Services services, Class<T> type, String name, Optional<Duration> timeout) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, new RemoteProxy(services, type, name, timeout)));
@@ -89,8 +92,8 @@ final class RemoteProxy implements InvocationHandler {
     }
 
     /**
-     * Callers that were written for another provider expect a service's unchecked exceptions. No other class is
-     * initialized or created.
+     * Recreates the unchecked exception that an endpoint threw, because callers written for another provider expect the
+     * original exception. Only a subclass of {@code RuntimeException} is ever initialized or instantiated.
      */
     private Optional<RuntimeException> original(ServiceInvocationException thrown) {
         try {

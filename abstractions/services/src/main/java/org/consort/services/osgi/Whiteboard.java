@@ -46,10 +46,13 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
     private static final String FILTER = "(&(" + ExportedService.INTERFACES + "=*)(|(" + ExportedService.CONFIGS
             + "=consort.*)(!(" + ExportedService.CONFIGS + "=*))))";
 
-    /** The framework property with the group of endpoints that name none. */
+    /** The framework property that names the group for endpoints that do not specify one. */
     private static final String DEFAULT_GROUP = "consort.remote.group";
 
-    /** An exported object in a group. It is registered while both are present. */
+    /**
+     * Identifies an exported object in a group. The object is registered with the group while both the OSGi service and
+     * the group are present.
+     */
     private record ExportedObject(ServiceReference<?> reference, String group, String name) {
 
         ExportedObject(ServiceReference<?> reference, ExportedService exported) {
@@ -79,7 +82,10 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
         imports.values().forEach(ImportedServices::close);
     }
 
-    /** The services of a group are available. */
+    /**
+     * Called when the services of a group become available. Imports them, and exports the objects that belong to that
+     * group.
+     */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addServices(Services services, Map<String, Object> properties) {
         String group = String.valueOf(properties.get(ExportedService.GROUP));
@@ -96,7 +102,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
         });
     }
 
-    /** The services of a group are no longer available. */
+    /** Called when the services of a group are no longer available. Withdraws the group's proxies and objects. */
     public void removeServices(Services services, Map<String, Object> properties) {
         String group = String.valueOf(properties.get(ExportedService.GROUP));
         if (groups.remove(group, services)) {
@@ -110,7 +116,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
         }
     }
 
-    /** Registers an object with a group, or gives it its present properties if it is registered already. */
+    /** Registers an object with a group, or updates its properties if it is already registered. */
     private void replicate(ServiceReference<?> reference, ExportedService exported) {
         ExportedObject object = new ExportedObject(reference, exported);
         Services services = groups.get(object.group());
@@ -150,8 +156,8 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
     }
 
     /**
-     * The properties of an exported service have changed. If they are wrong, it is not exported. An exception here
-     * would stop the tracker.
+     * Exports a service again after its properties have changed. If the properties are invalid, the service is
+     * withdrawn and an error is logged, because throwing an exception here would stop the tracker.
      */
     @Override
     public void modifiedService(ServiceReference<Object> reference, Object object) {
@@ -187,7 +193,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
                         + reference.getProperty(Constants.SERVICE_ID));
     }
 
-    /** An exported service is gone. The state of a replicated one stays in the group. */
+    /** Withdraws an exported service that was unregistered. The state of a replicated service stays in the group. */
     @Override
     public void removedService(ServiceReference<Object> reference, Object object) {
         withdraw(reference);

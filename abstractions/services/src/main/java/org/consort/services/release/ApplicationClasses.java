@@ -16,20 +16,24 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
- * Tells the classes of an application from the classes of its libraries, which may be in the same JAR. For a class in
- * {@code com.acme.shop}, the application is everything below {@code com.acme}. For a class in {@code shop.orders}, it
- * is everything below {@code shop}. Names have the form of resources: {@code com/acme/Shop.class}.
+ * Distinguishes the classes of an application from the classes of its libraries, which may be in the same JAR. For a
+ * class in {@code com.acme.shop}, the application is everything below {@code com.acme}. For a class in
+ * {@code shop.orders}, it is everything below {@code shop}. Class names are given as resource names, such as
+ * {@code com/acme/Shop.class}.
  */
 final class ApplicationClasses {
 
     static final String SUFFIX = ".class";
 
-    /** A first part of a package name that is no longer than this is a top-level domain. */
+    /**
+     * The first segment of a package name is treated as a top-level domain, such as {@code com}, if it has at most this
+     * many characters.
+     */
     private static final int DOMAIN_CHARS = 3;
 
     private final Class<?> root;
 
-    /** The application's top folder, with a final slash; empty for the unnamed package. */
+    /** The application's top folder, with a trailing slash; empty for the unnamed package. */
     private final String folder;
 
     ApplicationClasses(Class<?> root) {
@@ -40,7 +44,7 @@ final class ApplicationClasses {
         this.folder = name.substring(0, (name.startsWith("org/consort/") ? name.lastIndexOf('/') : end) + 1);
     }
 
-    /** For a lambda, the name of the class that contains its code. */
+    /** Returns the resource name of a class. For a lambda, returns the name of the class that contains its code. */
     static String nameOf(Class<?> type) {
         return (type.isHidden() ? type.getNestHost() : type).getName().replace('.', '/') + SUFFIX;
     }
@@ -54,10 +58,10 @@ final class ApplicationClasses {
     }
 
     /**
-     * The application's classes in the root's JAR, folder or bundle. Empty for other locations, such as the memory of
-     * the source launcher, which can't be listed.
+     * Lists the application's classes in the JAR, folder or bundle of the root class. Returns an empty list for other
+     * locations, which cannot be listed, such as the in-memory classes of the source launcher.
      *
-     * @param location the URL of the root's class file
+     * @param location the URL of the root class's class file
      */
     List<String> list(URL location) throws IOException {
         Collection<String> names = switch (location.getProtocol()) {
@@ -92,7 +96,7 @@ final class ApplicationClasses {
         }
         connection.setUseCaches(false);
         try (JarFile jar = connection.getJarFile()) {
-            // An executable JAR may keep its classes in a folder.
+            // An executable JAR may keep its classes in a subfolder, so determine that prefix.
             String entry = connection.getEntryName();
             String base = entry.substring(0, entry.length() - nameOf(root).length());
             return jar.stream()
@@ -103,7 +107,9 @@ final class ApplicationClasses {
         }
     }
 
-    /** A class of its own, because a plain JVM does not have the classes of OSGi. */
+    /**
+     * Lists the classes in a bundle. It is a separate class because the OSGi classes are not available in a plain JVM.
+     */
     private static final class InBundle {
         static Collection<String> list(Class<?> type) {
             return FrameworkUtil.getBundle(type)

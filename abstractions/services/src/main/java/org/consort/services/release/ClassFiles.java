@@ -22,7 +22,10 @@ import java.util.regex.Pattern;
 /** Reads the class files on which the behaviour of a class may depend. Loads no class. */
 final class ClassFiles {
 
-    /** Updating the JDK or the container does not change the release of an application. */
+    /**
+     * The platform packages that are left out of the fingerprint, so that updating the JDK or the container does not
+     * change the release of an application.
+     */
     private static final List<String> PLATFORM = List.of("java/", "org/consort/", "org/osgi/", "org/slf4j/");
 
     private static final Pattern VERSIONED = Pattern.compile("!/META-INF/versions/\\d+/");
@@ -42,7 +45,7 @@ final class ClassFiles {
 
     /**
      * Visits the class, the classes that it refers to directly or indirectly, and the other {@link ApplicationClasses}
-     * beside it, which may be injected. The order depends only on the class files.
+     * in the same location, because they may be injected. The order depends only on the class files.
      */
     static void visit(Class<?> root, Consumer<byte[]> visitor) throws IOException {
         ClassLoader loader = root.getClassLoader();
@@ -73,7 +76,10 @@ final class ClassFiles {
                 || ClassLoader.getPlatformClassLoader().getResource(name) != null;
     }
 
-    /** Reads the base version from a multi-release JAR, so that the result does not depend on the JDK. */
+    /**
+     * Reads a class file. In a multi-release JAR it reads the base version, so that the result does not depend on the
+     * JDK.
+     */
     private static Optional<byte[]> read(ClassLoader loader, String name) throws IOException {
         String location = String.valueOf(loader.getResource(name));
         String base = VERSIONED.matcher(location).replaceFirst("!/");

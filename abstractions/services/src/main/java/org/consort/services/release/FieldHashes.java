@@ -25,20 +25,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes the values that a new object holds, field by field. Unlike the {@link ReleaseFingerprint}, the hashes include
- * strings, collections and fields that are not final. Such a value may be a rule, but it may also be the name of a node
- * or an initial state, so a difference only causes a warning. Any thread except the group's.
+ * strings, collections and fields that are not final. Such a value may affect the object's behaviour, but it may also
+ * be just the name of a node or an initial state, so a difference only causes a warning. Must not be called on the
+ * group's thread.
  */
 public final class FieldHashes {
 
     /** The maximum number of hashes. Any further fields share the last hash. */
     public static final int MAX_FIELDS = 64;
 
-    /** The maximum length of a field's name. Longer names are cut. */
+    /** The maximum length of a field's name. Longer names are truncated. */
     private static final int MAX_NAME_CHARS = 100;
 
     private static final int MAX_DEPTH = 64;
 
-    /** The hash of a value that is opaque: a library's object, a cycle, or a collection that another thread changes. */
+    /**
+     * The hash of a value that cannot be inspected: a library's object, a cyclic reference, or a collection that
+     * another thread is modifying.
+     */
     private static final long OPAQUE = 1;
 
     private final ApplicationClasses application;
@@ -99,14 +103,18 @@ public final class FieldHashes {
         if (earlier != null) {
             return earlier;
         }
-        // The proxy of an interface that is not public is in the application's package, under a numbered name.
+        // Exclude proxies. The proxy class of a non-public interface is in the application's package, but its numbered
+        // name differs between JVMs.
         boolean isOwn = application.contains(value.getClass()) && !(value instanceof Proxy);
         long hash = isOwn ? hashOwnObject(value, depth) : hashContainer(value, depth);
         known.put(value, hash);
         return hash;
     }
 
-    /** A lambda has no name that is the same in all JVMs. */
+    /**
+     * Hashes an application object by its class name and fields. The class name of a lambda is left out, because it
+     * differs between JVMs.
+     */
     private long hashOwnObject(Object object, int depth) {
         long hash =
                 object.getClass().isHidden() ? 0 : hashText(object.getClass().getName());
@@ -116,10 +124,14 @@ public final class FieldHashes {
         return hash;
     }
 
-    /** Only lists and arrays have an order that is the same in all JVMs. */
+    /**
+     * Hashes the elements of a container. Their order is ignored for maps and for collections other than lists, because
+     * it may differ between JVMs.
+     */
     private long hashContainer(Object container, int depth) throws ReflectiveOperationException {
         if (container.getClass().isArray() && !(container instanceof Object[])) {
-            // An array of primitives may be a large, preallocated state, so its elements are not boxed.
+            // Hash an array of primitives directly. It may be a large preallocated state, so boxing its elements would
+            // be too expensive.
             return Arrays.deepHashCode(new Object[] {container});
         }
         boolean isOrdered = !(container instanceof Map || container instanceof Collection) || container instanceof List;
@@ -131,7 +143,10 @@ public final class FieldHashes {
         return hash;
     }
 
-    /** Other collections than those of the JDK may be remote or lazy, so they are not read. */
+    /**
+     * Returns the elements of a container. Collections from outside the JDK are treated as empty, because they may be
+     * remote or lazily loaded.
+     */
     private static Iterable<?> elements(Object value) throws ReflectiveOperationException {
         if (value instanceof Object[] array) {
             return Arrays.asList(array);
@@ -158,7 +173,10 @@ public final class FieldHashes {
                 : List.of();
     }
 
-    /** Numbers, strings, paths, addresses, times and the like. */
+    /**
+     * Returns true for JDK values that are fully described by their {@code toString}: numbers, strings, paths,
+     * addresses, times and the like.
+     */
     private static boolean isDefinedByText(Object value) {
         return isOfJdk(value)
                 && (value instanceof Comparable

@@ -32,13 +32,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The default name of an object's release: a hash of its code, a hyphen, and a hash of its parameters.
- * {@link org.consort.service.ServiceBuilder#release} defines what these include. Any thread except the group's.
+ * {@link org.consort.service.ServiceBuilder#release} defines what the two hashes include. Must not be called on the
+ * group's thread.
  */
 public final class ReleaseFingerprint {
 
     private static final int SHOWN_BYTES = 4;
 
-    /** Strings are not parameters, because they are mostly names and paths that differ between nodes. */
+    /**
+     * The non-primitive value types that count as parameters. Strings do not count, because they are mostly names and
+     * paths that differ between nodes.
+     */
     private static final Set<Class<?>> VALUE_TYPES = Set.of(
             BigDecimal.class,
             BigInteger.class,
@@ -97,7 +101,10 @@ public final class ReleaseFingerprint {
                 && release.regionMatches(0, other, 0, release.indexOf('-') + 1);
     }
 
-    /** Follows only final fields, because the other fields hold the state. */
+    /**
+     * Adds an object's code and parameters to the fingerprint. Only final fields are followed, because the other fields
+     * hold the service's state.
+     */
     private void addObject(Object object) throws ReflectiveOperationException {
         if (!visited.add(object)) {
             return;
@@ -116,7 +123,7 @@ public final class ReleaseFingerprint {
             Arrays.sort(fields, Comparator.comparing(Field::getName));
             for (Field field : fields) {
                 int modifiers = field.getModifiers();
-                // The compiler's static fields depend on the options of the JVM.
+                // Skip synthetic static fields, because their values depend on the options of the JVM.
                 boolean isIncluded = !Modifier.isStatic(modifiers) || !field.isSynthetic();
                 if (isIncluded && Modifier.isFinal(modifiers) && !Modifier.isTransient(modifiers)) {
                     field.setAccessible(true);
@@ -142,7 +149,10 @@ public final class ReleaseFingerprint {
         }
     }
 
-    /** Declarative Services passes the configuration of a component as an annotation. */
+    /**
+     * Returns the elements of an annotation instance, sorted by name. Declarative Services passes the configuration of
+     * a component as such an annotation.
+     */
     static List<Method> elementsOf(Object configuration) {
         return Arrays.stream(configuration.getClass().getInterfaces()[0].getDeclaredMethods())
                 .sorted(Comparator.comparing(Method::getName))
@@ -158,7 +168,7 @@ public final class ReleaseFingerprint {
         }
     }
 
-    /** The fields of a proxy say nothing about the object behind it. */
+    /** Rejects a generated class such as a proxy, because its fields reveal nothing about the object behind it. */
     private static void requireClassFile(Class<?> type) throws ClassNotFoundException {
         if (ClassFiles.locate(type).isEmpty()) {
             throw new ClassNotFoundException(type.getName() + " is a generated class, such as a proxy");

@@ -19,8 +19,9 @@ import org.consort.spi.replication.ServiceCall;
  * replicas, and reports a result only when they have agreed on it.
  *
  * <p>A replica answers the callers at its own member. Any other caller gets its result through the log, from a
- * <em>responder</em>: a replica that has voted for the result, and so does not hang. If a responder stops, or the
- * replica at the member of a {@linkplain RecentCalls recent call}, the longest-serving replica takes over.
+ * <em>responder</em>: a replica that has voted for the result, and therefore is known not to hang. If a responder
+ * stops, or the replica at the member that made a {@linkplain RecentCalls recent call} stops, the longest-serving
+ * replica answers the call instead.
  */
 final class ActiveReplication implements Replication {
 
@@ -30,13 +31,17 @@ final class ActiveReplication implements Replication {
     private static final int RESULT = 1;
     private static final int LOST = 2;
 
-    /** @param responder empty until the call is confirmed */
+    /**
+     * A call whose result has to be sent to its caller through the log.
+     *
+     * @param responder the replica that sends the result; empty until the call is confirmed
+     */
     private record AwaitedCall(MemberId origin, Optional<MemberId> responder) {}
 
     private final ReplicationContext context;
     private final RecentCalls recent;
 
-    /** Calls from members that do not replicate the service, until they are answered. */
+    /** The unanswered calls from members that do not replicate the service, by log index. */
     private final TreeMap<Long, AwaitedCall> awaited = new TreeMap<>();
 
     private List<MemberId> replicas = List.of();
@@ -48,7 +53,7 @@ final class ActiveReplication implements Replication {
     /** The awaited calls that this member has yet to answer. */
     private final TreeSet<Long> owed = new TreeSet<>();
 
-    /** The last call that this member's object has executed. */
+    /** The log index of the last call that this member's object has executed. */
     private long executedIndex;
 
     ActiveReplication(ReplicationContext context) {
@@ -105,7 +110,10 @@ final class ActiveReplication implements Replication {
         answerThrough(call.index());
     }
 
-    /** Keeps a result until it is in the log. Results above the limit are dropped: this member can't take them over. */
+    /**
+     * Keeps a result until it is in the log. A result that would exceed the memory limit is dropped, so this member
+     * cannot provide it if it has to take over the call.
+     */
     private void keep(long call, ByteBuffer result) {
         if (resultBytes + result.remaining() <= RESULT_BYTES && results.putIfAbsent(call, result) == null) {
             resultBytes += result.remaining();
@@ -126,7 +134,10 @@ final class ActiveReplication implements Replication {
         }
     }
 
-    /** A call whose result is not known here, because the object started after the call, is reported as lost. */
+    /**
+     * Sends a call's result through the log. If this member does not have the result, because its object started after
+     * the call, the call is reported as lost.
+     */
     private void answer(long call, Optional<ByteBuffer> result) {
         ByteWriter message =
                 new ByteWriter().putByte(result.isPresent() ? RESULT : LOST).putLong(call);
@@ -170,17 +181,19 @@ final class ActiveReplication implements Replication {
         answerThrough(context.isIdle() ? index : executedIndex);
     }
 
-    /** Gives the calls that a replica may have left unanswered when it stopped to the longest-serving replica. */
+    /** Reassigns the calls that a stopped replica may have left unanswered to the longest-serving replica. */
     private void takeOver(List<MemberId> now) {
         Map.copyOf(awaited).forEach((call, waiting) -> {
-            // Messages count only while their sender serves.
+            // Also reassign the call if its responder was not serving until now, because messages from a replica that
+            // does not serve are ignored.
             if (waiting.responder()
                     .filter(responder -> !now.contains(responder) || !replicas.contains(responder))
                     .isPresent()) {
                 assign(call, waiting.origin(), now.get(0));
             }
         });
-        // Nobody else knows which of its own calls a member has answered.
+        // Take over all recent calls of a member whose replica has stopped, because only that member can tell which of
+        // them it has answered.
         recent.forEach((call, origin) -> {
             if (replicas.contains(origin) && !now.contains(origin) && !awaited.containsKey(call)) {
                 assign(call, origin, now.get(0));

@@ -18,9 +18,9 @@ import org.consort.spi.replication.StateChange;
  * Hot standby: the primary executes the calls in the log that have no outcome yet. It writes their outcomes, with the
  * changes of the state, to the log before any caller gets an answer.
  *
- * <p>The primary is the longest-serving replica. A new <em>term</em> begins whenever it changes, and the outcomes of a
- * term are numbered. All members ignore an outcome that is ordered after its term has ended. The next primary executes
- * those calls again, on the state without them.
+ * <p>The primary is the longest-serving replica. A new <em>term</em> begins whenever the primary changes, and the
+ * outcomes of a term are numbered. All members ignore an outcome that is ordered after its term has ended. The next
+ * primary executes those calls again, on a state that does not include their effects.
  */
 final class HotStandbyReplication implements Replication {
 
@@ -54,7 +54,8 @@ final class HotStandbyReplication implements Replication {
     }
 
     /**
-     * Starts the next batch only when the last one is in the log. So the object is at most one batch ahead of the log.
+     * Executes the next batch of calls, but only when the outcome of the previous batch is in the log. The object is
+     * therefore at most one batch ahead of the log.
      */
     private void attempt() {
         if (trying || open.isEmpty() || !isPrimary()) {

@@ -11,15 +11,15 @@ import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last calls that came from members with a replica. Such a member answers its own callers. If its object is
- * withdrawn first, as in an update, the other replicas answer from here. The calls are replicated state; the results
- * are local. Recording either allocates nothing.
+ * Remembers the most recent calls from members that have a replica. Such a member normally answers its own callers. If
+ * its object is withdrawn first, as in an update, the other replicas answer the callers from this record. The calls are
+ * replicated state, but the results are local. Recording a call or a result allocates no memory.
  */
 final class RecentCalls {
 
     static final int CALLS = 256;
 
-    /** A larger result is not kept, so that all results take at most 4 MiB. */
+    /** The maximum size of a result that is kept, so that all results together take at most 4 MiB. */
     private static final int RESULT_BYTES = 16 << 10;
 
     private final MemberId self;
@@ -31,7 +31,7 @@ final class RecentCalls {
     private int nextResult;
     private long lastExecuted;
 
-    /** The last call of this member that had to make room for a later one. */
+    /** The log index of this member's last call that was evicted to make room for a later call. */
     private long lastForgotten;
 
     RecentCalls(MemberId self) {
@@ -54,7 +54,7 @@ final class RecentCalls {
         nextResult = (nextResult + 1) % CALLS;
     }
 
-    /** Whether all calls of this member that its object has not executed are here. */
+    /** Returns true if all of this member's calls that its object has not executed yet are still recorded. */
     boolean hasAllUnanswered() {
         return lastForgotten <= lastExecuted;
     }

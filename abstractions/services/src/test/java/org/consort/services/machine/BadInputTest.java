@@ -7,7 +7,10 @@ import java.time.Duration;
 import org.consort.service.Services;
 import org.junit.jupiter.api.Test;
 
-/** Invalid input of callers is refused at once. For invalid registrations see {@link ObjectLifecycleTest}. */
+/**
+ * Tests that invalid arguments from callers are rejected immediately. For invalid registrations, see
+ * {@link ObjectLifecycleTest}.
+ */
 class BadInputTest {
 
     private final Services services = new Cluster(1).at(0);

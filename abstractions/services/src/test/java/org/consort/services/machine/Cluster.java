@@ -25,21 +25,24 @@ import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
 
-/** Members with replicated services. A tick is half a second. */
+/** A test cluster whose members run replicated services. One tick is 500 ms. */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
     private static final Map<Thread, String> ACTIVE = new ConcurrentHashMap<>();
 
-    /** The models of the processes that are still running when their next incarnation begins. */
+    /** By node name, the models of nodes whose process keeps running. The node's next incarnation reuses its model. */
     private final Map<String, Model> running = new HashMap<>();
 
     private final Map<MemberId, ConcurrentMap<String, Object>> shared = new HashMap<>();
     private final InitialFields.Cache initialFields = new InitialFields.Cache();
 
-    /** The share of the budget that all members have for the services. */
+    /** The memory budget for service state at each member. */
     long stateLimitBytes = MemoryBudget.NOMINAL.stateLimitBytes();
 
-    /** The voters that the group reports; empty for a group in memory. The cluster orders entries without them. */
+    /**
+     * The voters that the group's status reports, or empty for an in-memory group. The test cluster ignores the voters
+     * when it orders entries.
+     */
     List<VoterId> voters = List.of();
 
     private final MemoryBudget budget = new MemoryBudget() {
@@ -54,21 +57,28 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         start();
     }
 
-    /** All nodes keep running, and replay the whole log under new incarnations. */
+    /**
+     * Simulates a recovery of the group: all node processes keep running, and replay the whole log as new incarnations.
+     */
     void recover() {
         nodes.forEach(node -> running.put(node.member.name(), node.model));
         restart();
         settle();
     }
 
-    /** An excluded node joins under this name, with the state of the first member. */
+    /**
+     * Rejoins an excluded node under the given name. The node keeps its model and receives the first member's state.
+     */
     void rejoin(Node excluded, String name) {
         running.put(name, excluded.model);
         join();
         settle();
     }
 
-    /** Lets time pass for everything except the worker threads of one member, as if its object were hanging. */
+    /**
+     * Advances time by the given number of ticks, but does not run the worker threads of one member. This simulates a
+     * service object that hangs.
+     */
     void tickWithoutWorkers(int node, int ticks) {
         Node stuck = nodes.get(node);
         for (int tick = 0; tick < ticks; tick++) {
@@ -114,7 +124,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return algorithms;
     }
 
-    /** One member. */
+    /** One member of the cluster, with its services model. */
     final class Node extends ClusterNode<ServicesStateMachine> {
 
         Node(Member member) {
@@ -126,19 +136,19 @@ final class Cluster extends ModelCluster<Cluster.Node> {
                     ServicesStateMachine.class);
         }
 
-        /** Runs the tasks of the group's thread and of the workers. */
+        /** Runs the queued tasks of the group's thread and of the workers, but not the callbacks. */
         void settleWithoutCallbacks() {
             while (!tasks().isEmpty() || !work().isEmpty()) {
                 (tasks().isEmpty() ? work() : tasks()).remove(0).run();
             }
         }
 
-        /** The kinds of the conditions that are raised here. */
+        /** Returns the kinds of the conditions that this member currently reports. */
         List<Kind> kinds() {
             return conditions().values().stream().map(Group.Condition::kind).toList();
         }
 
-        /** The messages of the conditions that are raised here. */
+        /** Returns the text of the conditions that this member currently reports. */
         String messages() {
             return conditions().values().toString();
         }

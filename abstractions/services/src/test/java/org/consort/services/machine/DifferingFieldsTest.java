@@ -6,7 +6,10 @@ import org.consort.Registration;
 import org.consort.services.machine.Inventory.Warehouse;
 import org.junit.jupiter.api.Test;
 
-/** A changed rule that neither the fingerprint nor any result reveals is still a condition. */
+/**
+ * Tests that a member reports a condition if its service object has different field values than other replicas, even if
+ * neither the release fingerprint nor any call result reveals the difference.
+ */
 class DifferingFieldsTest extends InventoryFixture {
 
     private static Warehouse reconfigured() {
@@ -72,7 +75,10 @@ class DifferingFieldsTest extends InventoryFixture {
         assertHealthy();
     }
 
-    /** A container leaves the group and joins it again when a local setting changes. Its OSGi services stay. */
+    /**
+     * When a local setting changes, a container leaves the group and rejoins it, but its OSGi services keep the same
+     * objects.
+     */
     @Test
     void fields_changed_by_calls_raise_no_condition_when_the_node_rejoins() {
         Warehouse used = startAll().get(2);

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Only one release executes calls at a time, so a changed rule can't alter the state unnoticed. */
+/**
+ * Tests the handover between releases of a service. Only one release executes calls at a time, so changed business
+ * logic cannot alter the state unnoticed.
+ */
 class HandoverTest extends InventoryFixture {
 
     private final Warehouse stricter = new Warehouse(5);
@@ -138,7 +141,8 @@ class HandoverTest extends InventoryFixture {
 
             reserveSilently(10);
 
-            // Only the first order arrives while the old release has more replicas.
+            // Only the first order is accepted, because only then does the old release still have more replicas than
+            // the stricter new release.
             assertReserved(10);
             assertHealthy();
         }

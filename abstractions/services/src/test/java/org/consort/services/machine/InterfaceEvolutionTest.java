@@ -23,7 +23,10 @@ import org.consort.service.Replicated;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two releases whose records and enums differ serve together, and replace each other. */
+/**
+ * Tests that two releases of a service whose records and enums differ can serve at the same time and can replace each
+ * other.
+ */
 class InterfaceEvolutionTest {
 
     enum OldSpeed {
@@ -176,7 +179,10 @@ class InterfaceEvolutionTest {
                 cluster.failure(proxy(OldShop.class).place(OLD_ORDER)));
     }
 
-    /** Compiles one release, because two versions of an overload's record need the same class name. */
+    /**
+     * Compiles and loads one release of the interface {@code Post}. Compiling at run time is necessary because both
+     * versions of the record {@code Order} must have the same class name.
+     */
     private static Class<?> release(Path folder, String orderComponents) throws Exception {
         Path source =
                 Files.writeString(Files.createDirectories(folder).resolve("Post.java"), """

@@ -11,7 +11,10 @@ import org.consort.service.Replicated;
 /** A service for tests of releases and failures. */
 interface Inventory {
 
-    /** Reserves pieces, unless the order is too large for this release. */
+    /**
+     * Reserves the given quantity, unless it is too large for this release. The result is true if the order was
+     * accepted.
+     */
     CompletableFuture<Boolean> reserve(int quantity);
 
     /** Like {@link #reserve}, but the result does not show whether the order was accepted. */
@@ -23,22 +26,24 @@ interface Inventory {
 
     CompletableFuture<Void> cancelAll();
 
-    /** One release of the inventory. */
+    /** An implementation of the inventory. Each value of {@code mostPerOrder} counts as a different release. */
     class Warehouse implements Inventory, Replicated {
         final int mostPerOrder;
         int reserved;
         int executed;
 
-        /** A rule that is not a part of the release, because its field is not final. */
+        /**
+         * The minimum quantity of an order. It is not part of the release fingerprint, because the field is not final.
+         */
         int leastPerOrder;
 
-        /** The size of the saved state, for each reserved piece. */
+        /** The number of bytes that each reserved piece adds to the saved state. */
         transient int bytesPerPiece;
 
         transient boolean canLoad = true;
         transient boolean canSave = true;
 
-        /** The quantity at which a call throws an error. */
+        /** A call with this quantity throws an {@code OutOfMemoryError}. */
         transient int fatalQuantity = -1;
 
         Warehouse(int mostPerOrder) {

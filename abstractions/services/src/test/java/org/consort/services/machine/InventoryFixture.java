@@ -11,7 +11,7 @@ import org.consort.service.ServiceBuilder;
 import org.consort.service.ServiceSpec;
 import org.consort.services.machine.Inventory.Warehouse;
 
-/** Three members, and the steps that tests of the {@link Inventory} share. */
+/** The base class for tests of the {@link Inventory} service: a cluster of three members, and shared helper methods. */
 abstract class InventoryFixture {
 
     static final String NAME = "inventory";
@@ -19,7 +19,7 @@ abstract class InventoryFixture {
     final Cluster cluster = new Cluster(3);
     String algorithm = ServiceSpec.ACTIVE;
 
-    /** If present, all objects claim to be this release, whatever their rules are. */
+    /** If present, the release name with which all objects are registered, even if their business logic differs. */
     Optional<String> release = Optional.empty();
 
     Registration start(int at, Warehouse object) {
@@ -30,7 +30,7 @@ abstract class InventoryFixture {
         return registration;
     }
 
-    /** Starts an object that allows large orders at each member. */
+    /** Starts a {@code Warehouse} that accepts large orders at each member, and returns these objects. */
     List<Warehouse> startAll() {
         List<Warehouse> objects = List.of(new Warehouse(100), new Warehouse(100), new Warehouse(100));
         for (int at = 0; at < objects.size(); at++) {

@@ -34,7 +34,10 @@ import org.osgi.framework.Version;
 import org.osgi.util.promise.Promise;
 import org.osgi.util.promise.Promises;
 
-/** Calls by members that do not have the service's interface, their IDs, and the types that OSGi's intents require. */
+/**
+ * Tests JSON calls, which a member can make without having the service's interface. Covers the call IDs that make such
+ * calls idempotent, and the types that OSGi's remote service intents require.
+ */
 class JsonCallTest {
 
     enum Size {
@@ -42,7 +45,7 @@ class JsonCallTest {
         LARGE
     }
 
-    /** A DTO. */
+    /** An OSGi data transfer object (DTO): a class with only public fields. */
     public static class Address {
         public String city;
         public Version version;

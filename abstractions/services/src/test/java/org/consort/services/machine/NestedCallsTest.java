@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.consort.OutcomeUnknownException;
 import org.junit.jupiter.api.Test;
 
-/** Services that call services. A method advances the cluster itself where a real one would wait. */
+/**
+ * Tests services that call other services. Where a real service method would block, the test's method runs the cluster
+ * itself.
+ */
 class NestedCallsTest {
 
     private static final CompletableFuture<String> DONE = CompletableFuture.completedFuture("done");

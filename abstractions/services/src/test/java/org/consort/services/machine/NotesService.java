@@ -9,13 +9,16 @@ interface NotesService {
     /** Adds a text and returns its position. */
     int add(String text);
 
-    /** As {@link #add}, without blocking. */
+    /** Like {@link #add}, but does not block. */
     CompletableFuture<Integer> addLater(String text);
 
-    /** All texts. */
+    /** Returns all texts. */
     CompletableFuture<List<String>> all();
 
-    /** Throws an exception. */
+    /**
+     * Always throws: an {@code OverdrawnException} if {@code how} is "declared", an {@code OutOfMemoryError} if it is
+     * "memory", and otherwise an {@code IllegalStateException}.
+     */
     CompletableFuture<Void> fail(String how) throws OverdrawnException;
 
     /** An exception that the interface declares. */

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Objects that are registered late, withdrawn and registered again; members that join; updates of the bundle. */
+/**
+ * Tests the life cycle of service objects: late registration, withdrawal and re-registration, joining members, and
+ * updates of the services bundle.
+ */
 class ObjectLifecycleTest {
 
     private static Registration replicate(Cluster cluster, int at, NotesService object, String algorithm) {
@@ -175,7 +178,7 @@ class ObjectLifecycleTest {
         cluster.at(0).watch(list -> heard.add(list.size()));
         cluster.nodes.get(0).settle();
         while (cluster.orderNext()) {
-            // The callback thread is busy meanwhile.
+            // Callbacks do not run, which simulates a busy callback thread.
             cluster.nodes.get(0).settleWithoutCallbacks();
         }
         cluster.settle();
@@ -199,7 +202,7 @@ class ObjectLifecycleTest {
             try {
                 cluster.settle();
             } catch (IllegalStateException e) {
-                // The host reports it.
+                // The first listener's exception is expected. In production, the host reports it.
             }
         }
     }
@@ -293,7 +296,7 @@ class ObjectLifecycleTest {
         Cluster.Node node = cluster.nodes.get(0);
         node.settle();
         cluster.orderNext();
-        // The outcome of the registration arrives when the object is not registered any more.
+        // The outcome of the registration takes effect only after the object has been unregistered.
         node.callbacks().forEach(Runnable::run);
         node.callbacks().clear();
         registration.close();
@@ -510,7 +513,7 @@ class ObjectLifecycleTest {
         assertThrows(IllegalStateException.class, () -> replicate(cluster, 0, new PlainNotesService(), "active"));
     }
 
-    /** Its argument can't be encoded. */
+    /** An invalid service interface: its parameter type cannot be encoded. */
     interface Unfit {
         void take(Object value);
     }
@@ -542,7 +545,7 @@ class ObjectLifecycleTest {
         assertFalse(cluster.nodes.get(0).machine.isAwaited());
     }
 
-    /** Has no state. */
+    /** A stateless service. */
     interface Greeter {
         CompletableFuture<String> greet(String name);
     }

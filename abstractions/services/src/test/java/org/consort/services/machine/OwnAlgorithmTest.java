@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** A replication algorithm that is not part of Consort. */
+/** Tests that a custom replication algorithm, which is not part of Consort, can be plugged in. */
 class OwnAlgorithmTest {
 
     @Test

@@ -16,7 +16,7 @@ import org.consort.spi.replication.SpeculativeResult;
 import org.consort.spi.replication.StateChange;
 
 /**
- * Passive replication with checkpoints: an example of an algorithm that others could write. The first replica executes
+ * Passive replication with checkpoints: an example of a third-party replication algorithm. The first replica executes
  * the calls, and sends its state only after several batches. A replica that takes over executes the calls since the
  * last checkpoint again.
  */

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.service.Incremental;
 import org.consort.service.Replicated;
 
-/** A list of texts that saves its whole state. */
+/** An implementation of {@code NotesService} that can only save its state as a whole. */
 class PlainNotesService implements NotesService, Replicated {
 
     final List<String> texts = new ArrayList<>();
@@ -66,7 +66,10 @@ class PlainNotesService implements NotesService, Replicated {
         }
     }
 
-    /** A list of texts that can also save only what was added. */
+    /**
+     * A variant that also supports incremental replication: it can save only the texts that were added since the last
+     * save.
+     */
     static final class Growing extends PlainNotesService implements Incremental {
         private int taken;
 

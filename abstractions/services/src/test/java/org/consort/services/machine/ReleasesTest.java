@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The second release of a service allows only smaller orders. The orders of the first release must stay. */
+/**
+ * Tests upgrades to a stricter release of a service, which accepts only smaller orders. The orders that the first
+ * release accepted must be preserved.
+ */
 class ReleasesTest extends InventoryFixture {
 
     private final Warehouse stricter = new Warehouse(5);
@@ -113,7 +116,10 @@ class ReleasesTest extends InventoryFixture {
         assertTrue(cluster.settled(proxy(1).reserve(10)));
     }
 
-    /** The last voter that leaves may still help to commit the entries just after the view without it. */
+    /**
+     * Stops two of the three voters, and then submits an order. The order can still reach the log, because the last
+     * voter to leave may help to commit entries just after the view that removes it.
+     */
     private CompletableFuture<Boolean> orderAfterTheMajorityHasLeft() {
         cluster.voters =
                 cluster.nodes.stream().map(node -> VoterId.of(node.member)).toList();
@@ -185,7 +191,10 @@ class ReleasesTest extends InventoryFixture {
                 NotExecutedException.class, cluster.failure(cluster.at(1).checkpoint("unknown")));
     }
 
-    /** The log ends immediately after the caller has its result. */
+    /**
+     * Places one order and then crashes the whole group, so that the log ends immediately after the caller has received
+     * its result.
+     */
     private void crashAfterOneOrder() {
         startAll();
         CompletableFuture<Boolean> order = proxy(0).reserve(10);

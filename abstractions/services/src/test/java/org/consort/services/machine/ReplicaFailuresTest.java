@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Replicas that throw errors, compute other results, or hang. */
+/** Tests replicas that throw errors, return results that differ from the other replicas', or hang. */
 class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
@@ -85,7 +85,7 @@ class ReplicaFailuresTest extends InventoryFixture {
         objects.get(0).reserved = 99;
         proxy(0).reserved();
         cluster.at(0).checkpoint(NAME);
-        // The first replica saves its state before the others have voted.
+        // The first replica saves its state before the other replicas have voted on the result of the call.
         while (cluster.orderNext()) {
             cluster.nodes.get(0).settle();
         }

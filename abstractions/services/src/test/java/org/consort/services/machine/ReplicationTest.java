@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The results of callers and the states of objects, under each algorithm. */
+/** Tests the results that callers receive and the states of the replicas, for each replication algorithm. */
 class ReplicationTest {
 
     private final List<PlainNotesService> objects = new ArrayList<>();
@@ -44,7 +44,10 @@ class ReplicationTest {
         return cluster.at(at).proxy(NotesService.class, "ledger").addLater(text);
     }
 
-    /** One member has created the service, and another one has got the state from it. No snapshot was taken since. */
+    /**
+     * One member has created the service, and a second member has received the state from the first. No snapshot has
+     * been taken since then.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
     void service_state_is_recovered_from_the_logs_after_all_members_restart(String algorithm) {
@@ -173,7 +176,7 @@ class ReplicationTest {
         cluster.nodes.get(0).settle();
         Cluster.Node first = cluster.nodes.get(0);
         cluster.crash(0);
-        // The first primary's outcome is ordered after the view without it.
+        // The crashed primary's result is ordered after the view that excludes that primary.
         cluster.settle();
         assertEquals(1, cluster.settled(open));
         assertEquals(1, objects.get(0).executed, first.member.name() + " had executed it");
@@ -200,8 +203,8 @@ class ReplicationTest {
         cluster.settle();
         cluster.tick(3);
         assertEquals(2, cluster.settled(open));
-        // The outcome from its first term as the primary is ordered now. It is ignored, although the member is the
-        // primary again.
+        // Let the result from the member's first term as primary be ordered now. The result must be ignored, even
+        // though that member is the primary again.
         cluster.nodes.get(0).release();
         cluster.settled(add(cluster, 0, "c"));
         assertEquals(List.of("a", "b", "c"), objects.get(0).texts);
@@ -218,7 +221,7 @@ class ReplicationTest {
         cluster.nodes.get(0).settle();
         cluster.nodes.get(0).holds = false;
         long index = cluster.nodes.get(0).machine.index();
-        // It loses the role of the primary for a moment.
+        // The first member briefly loses its role as primary.
         cluster.nodes.forEach(node -> {
             ReplicatedService service = node.machine.service("ledger").orElseThrow();
             service.retire(cluster.nodes.get(0).member.id(), Retirement.WITHDRAWN, index + 1);
@@ -299,7 +302,7 @@ class ReplicationTest {
         assertEquals(Outcome.Reason.REFUSED, wrong.reason());
     }
 
-    /** Has a method that the service does not have. */
+    /** An interface with a method that the service does not have. */
     interface Other {
         CompletableFuture<Integer> remove();
     }

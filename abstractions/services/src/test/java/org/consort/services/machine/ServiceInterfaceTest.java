@@ -19,14 +19,14 @@ import org.consort.spi.service.ServiceMethod;
 import org.junit.jupiter.api.Test;
 
 /**
- * Interfaces of services that extend others: with type variables, bridge methods, default methods, and methods that
- * they inherit twice.
+ * Tests service interfaces that extend other interfaces: type variables, bridge methods, default methods, and methods
+ * that are inherited twice.
  */
 class ServiceInterfaceTest {
 
     record Order(String customer, int amount) {}
 
-    /** An exception of a type that a type variable stands for. */
+    /** The exception type that {@code OrderRepository} binds to the type variable in a {@code throws} clause. */
     static final class UnpaidException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -59,7 +59,7 @@ class ServiceInterfaceTest {
         @Override
         CompletableFuture<Map<String, List<Order>>> all();
 
-        /** Proxies answer this themselves. */
+        /** Redeclared on purpose: a proxy handles {@code equals} locally instead of calling the service. */
         @Override
         boolean equals(Object other);
     }
@@ -171,17 +171,17 @@ class ServiceInterfaceTest {
                 .getMessage();
     }
 
-    /** Returns some kind of number. */
+    /** Declares {@code next} with a wildcard result type. */
     public interface AnyNumber {
         CompletableFuture<? extends Number> next();
     }
 
-    /** Returns one kind. */
+    /** Declares {@code next} with a concrete result type. */
     public interface LongNumber {
         CompletableFuture<Long> next();
     }
 
-    /** The less specific interface comes first. */
+    /** Inherits {@code next} twice, and lists the less specific interface first. */
     public interface BothNumbers extends AnyNumber, LongNumber {}
 
     @Test

@@ -23,7 +23,10 @@ class ServicesContractTest extends AbstractionContract {
         return new ServicesFactory();
     }
 
-    /** Objects get calls only after an entry of the log has registered them: see {@link ObjectLifecycleTest}. */
+    /**
+     * Returns false, which skips the contract's listener tests. A service object receives calls only after a log entry
+     * has registered it, which {@link ObjectLifecycleTest} covers.
+     */
     @Override
     protected boolean register(Object api, Consumer<String> heard) {
         return false;

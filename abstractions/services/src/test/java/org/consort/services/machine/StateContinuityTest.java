@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * No call is lost, skipped or repeated when members recover or are updated, replicas disappear, or the interface
- * changes.
+ * Tests that no call is lost, skipped or repeated when members recover or are updated, when replicas disappear, or when
+ * the service interface changes.
  */
 class StateContinuityTest {
 

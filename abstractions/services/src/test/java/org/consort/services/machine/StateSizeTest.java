@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Large states, the memory budget, and checkpoints that fail. */
+/** Tests large service states, the memory budget, and failing checkpoints. */
 class StateSizeTest extends InventoryFixture {
 
     private static final int MIB = 1 << 20;

@@ -13,7 +13,7 @@ class ExportedServiceTest {
     /** A nested interface. */
     public interface Shop {}
 
-    /** Its qualified name is too long for a service. */
+    /** An interface whose qualified name is too long to be a service name. */
     public interface ShopWithAVeryLongName {}
 
     private static ExportedService export(Class<?> type, Object object) {

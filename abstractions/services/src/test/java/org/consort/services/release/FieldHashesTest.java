@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class FieldHashesTest {
 
-    @SuppressWarnings("UnusedVariable") // The hashes read the fields by reflection.
+    @SuppressWarnings("UnusedVariable") // FieldHashes reads the fields by reflection.
     private static final class Holder {
         Object value;
         transient Object ignored = new AtomicInteger(System.identityHashCode(this));
@@ -37,7 +37,10 @@ class FieldHashesTest {
         }
     }
 
-    /** The JDK defines the proxies of an annotation that is not public in the annotation's own package. */
+    /**
+     * A configuration annotation. It is not public, so the JDK defines its proxy classes in the annotation's own
+     * package.
+     */
     @Retention(RetentionPolicy.RUNTIME)
     @interface Configuration {
         String currency();
@@ -91,7 +94,10 @@ class FieldHashesTest {
         assertEquals(hashes(proxyOf(Europe.class)), hashes(proxyOf(America.class)));
     }
 
-    /** The number in the name of its class depends on the proxies that the JVM has defined earlier. */
+    /**
+     * Returns a dynamic proxy. The proxy's class name contains a number that depends on how many proxy classes the JVM
+     * has defined before.
+     */
     private static Object proxyOf(Class<?> type) {
         return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> 0);
     }

@@ -25,10 +25,10 @@ class ReleaseFingerprintTest {
     private String rulePackage = "shop.rules";
 
     /**
-     * Compiles a class with these members, and constructs it.
+     * Compiles a class with the given members, instantiates it, and returns the release fingerprint of the instance.
      *
-     * @param limit the rule of the class {@code Rule}, which is in another class file
-     * @param setting the constructor's argument {@code n}
+     * @param limit the value that is compiled into the class {@code Rule}, which is in a separate class file
+     * @param setting the value of the constructor's parameter {@code n}
      */
     private String fingerprint(String members, int limit, int setting) throws Exception {
         Path classes = Files.createTempDirectory(folder, "release");

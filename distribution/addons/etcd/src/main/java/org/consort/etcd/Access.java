@@ -6,16 +6,17 @@ import org.consort.database.KeyRange;
 import org.consort.spi.access.Role;
 
 /**
- * What a client may do.
+ * The permissions of a client.
  *
- * @param user the name of its etcd user; empty if it is none of them
- * @param readable sorted by the start of the ranges, and so is {@code writable}
+ * @param user the name of the client's etcd user; empty if the client is not an etcd user
+ * @param readable the ranges that the client may read, sorted by their first key; {@code writable} is sorted in the
+ *     same way
  */
 record Access(String user, boolean isRoot, List<KeyRange> readable, List<KeyRange> writable) {
 
     static final Access ROOT = new Access("", true, List.of(), List.of());
 
-    /** What a role of Consort's token file allows. */
+    /** Returns the permissions that a role from Consort's token file grants. */
     static Access of(Role role) {
         List<KeyRange> keys = role.includes(Role.WRITE) ? List.of(KeyRange.all()) : List.of();
         return new Access("", role.includes(Role.OPERATE), keys, keys);
@@ -25,12 +26,15 @@ record Access(String user, boolean isRoot, List<KeyRange> readable, List<KeyRang
         EtcdError.PERMISSION_DENIED.throwIf(!isRoot);
     }
 
-    /** Checks that the client may read or write some key. */
+    /** Checks that the client may read or write at least one key. */
     void checkAny() {
         EtcdError.PERMISSION_DENIED.throwIf(!isRoot && readable.isEmpty() && writable.isEmpty());
     }
 
-    /** Leases are of no use to a client that may write no key, and it could end those of others. */
+    /**
+     * Checks that the client may write at least one key. Lease requests require this, because a read-only client has no
+     * use for leases and could revoke the leases of other clients.
+     */
     void checkWritesAny() {
         EtcdError.PERMISSION_DENIED.throwIf(!isRoot && writable.isEmpty());
     }
@@ -43,7 +47,10 @@ record Access(String user, boolean isRoot, List<KeyRange> readable, List<KeyRang
         EtcdError.PERMISSION_DENIED.throwIf(!isRoot && !covers(writable, range));
     }
 
-    /** Several adjacent or overlapping ranges may cover it together. */
+    /**
+     * Returns true if the granted ranges contain the whole wanted range. Several adjacent or overlapping ranges may
+     * cover it together.
+     */
     private static boolean covers(List<KeyRange> granted, KeyRange wanted) {
         Key next = wanted.from();
         for (KeyRange range : granted) {

@@ -7,10 +7,15 @@ import org.consort.Group;
 import org.consort.etcd.proto.TxnRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Checks the requests of one call against the limits, and passes them to the call's handler. Event loop. */
+/**
+ * Checks the requests of one call against the limits, and passes them to the call's handler. Runs on the event loop.
+ */
 final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
 
-    /** A login, and any other request that needs no permissions, is far smaller. */
+    /**
+     * The largest request that is parsed without a permission check. A login, or any other request that needs no
+     * permissions, is far smaller.
+     */
     static final int ANONYMOUS_REQUEST_BYTES = 8 << 10;
 
     private final Call call;
@@ -20,8 +25,9 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     private final Call.Handler<Q> handler;
 
     /**
-     * Has the request that waits for the node to join, or for the check of its permissions. The check may outlast the
-     * call, but the request must not.
+     * The task that parses the request that is waiting for the node to join or for its permission check; null if no
+     * request is waiting. It is cleared when the call ends, so that a check that outlasts the call does not keep the
+     * request in memory.
      */
     private @Nullable Runnable deferred;
 
@@ -37,14 +43,16 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
     }
 
     /**
-     * Runs the task that parses some bytes of the client, now or later. Parsing a large request can take the event loop
-     * a second, so the call fails instead if the client has no permissions. This member's replica may lag, so that
-     * takes a linearizable read.
+     * Runs the task that parses a request of the given size, either immediately or after a permission check. Parsing a
+     * large request can block the event loop for a second, so the call fails without parsing it if the client has no
+     * permissions. This member's replica may lag, so the client is rejected only after a linearizable read of the
+     * users.
      */
     void parse(int bytes, Runnable parser) {
-        // The limit counts one request of each call, but a stream of renewals accepts many at a time.
+        // Only one request per call may be deferred. The call limit counts one request per call, but a stream of lease
+        // renewals accepts many at a time.
         EtcdError.TOO_MANY_REQUESTS.throwIf(deferred != null);
-        // The handler of a stream waits by itself.
+        // Requests of a stream need not wait here for the node to join, because the stream's handler waits for that.
         if ((route.streams() || !store.isJoining()) && (isCheap(bytes) || hasPermissions())) {
             parser.run();
             return;
@@ -61,12 +69,18 @@ final class AdmittedCall<Q extends Message> implements Call.Handler<Q> {
         });
     }
 
-    /** Even a small transaction may have thousands of operations. */
+    /**
+     * Returns true if the request is cheap to parse. A transaction never counts as cheap, because even a small one may
+     * have thousands of operations.
+     */
     private boolean isCheap(int bytes) {
         return bytes <= ANONYMOUS_REQUEST_BYTES && !(route.prototype() instanceof TxnRequest);
     }
 
-    /** The replica of a node that is joining may lack the users. */
+    /**
+     * Returns true if the local replica shows that the client has permissions. Returns false while the node is joining,
+     * because its replica may not have the users yet.
+     */
     private boolean hasPermissions() {
         return store.group().state() != Group.State.JOINING && !store.lacksPermissions(call.credentials());
     }

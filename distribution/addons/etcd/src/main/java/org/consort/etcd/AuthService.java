@@ -33,7 +33,10 @@ import org.consort.etcd.proto.UserGrantRoleRequest;
 import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.UsersResponse;
 
-/** The service {@code Auth}. All users and roles are one row, so each change is one conditional write. */
+/**
+ * Implements etcd's {@code Auth} service. All users and roles are stored in one row, so each change is one conditional
+ * write.
+ */
 record AuthService(Store store, ThreadPoolExecutor hasher) {
 
     private static final Comparator<Permission> BY_KEY =
@@ -63,7 +66,10 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
                         .build());
     }
 
-    /** A token of Consort's token file is a password for any name, and stands for itself. */
+    /**
+     * Logs a client in and returns its token. A token from Consort's token file is accepted as the password for any
+     * user name, and is returned unchanged as the client's token.
+     */
     CompletableFuture<AuthenticateResponse> authenticate(PasswordRequest request) {
         CompletableFuture<AuthenticateResponse> response = new CompletableFuture<>();
         store.currentUsers()
@@ -75,7 +81,10 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
         return response;
     }
 
-    /** A cancelled login gives up its place in the queue. */
+    /**
+     * Verifies the password on the hashing thread and completes the response. If the login is cancelled, its task is
+     * removed from the queue.
+     */
     private void authenticate(Users users, PasswordRequest request, CompletableFuture<AuthenticateResponse> response) {
         EtcdError.AUTH_NOT_ENABLED.throwIf(!users.isEnforced());
         if (users.clientOf(request.getPassword()).isPresent()) {
@@ -282,7 +291,10 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
         return auth.getRolesOrThrow(name);
     }
 
-    /** Without the root user and its role, nobody could manage the users any more. */
+    /**
+     * Rejects the removal of the root user or the root role while authentication is enabled, because nobody could
+     * manage the users without them.
+     */
     private static void protectRoot(StoredAuth.Builder auth, String name) {
         EtcdError.INVALID_AUTH_MANAGEMENT.throwIf(auth.getEnabled() && name.equals(Users.ROOT));
     }
@@ -298,7 +310,7 @@ record AuthService(Store store, ThreadPoolExecutor hasher) {
         });
     }
 
-    /** Applies a change to the current users, again if another one came first. */
+    /** Applies a change to the current users and roles, and retries if a concurrent change was written first. */
     private CompletableFuture<EmptyResponse> change(Credentials client, Consumer<StoredAuth.Builder> change) {
         return store.currentUsers().thenCompose(users -> {
             users.access(client).checkRoot();

@@ -15,9 +15,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Limits the memory of all connections: open streams, incomplete requests, and responses that clients have not read.
- * Each connection has its own allocator, which counts its buffers. Above the limit, the connection that has the most is
- * closed. If connections without permissions have more than half of the limit, it is one of them. Event loop.
+ * Limits the memory that all connections together use for open streams, incomplete requests, and responses that clients
+ * have not read. Each connection has its own allocator, which counts its buffers. When the limit is exceeded, the
+ * connection that uses the most memory is closed. If connections without permissions use more than half of the limit,
+ * the largest of those connections is closed instead. Runs on the event loop.
  */
 final class BufferLimit {
 
@@ -28,14 +29,18 @@ final class BufferLimit {
     private final ReadThrottle throttle = new ReadThrottle();
     private long total;
 
-    /** @param hasPermissions whether the connection from an address has a call with permissions */
+    /**
+     * Creates a limit of the given number of bytes.
+     *
+     * @param hasPermissions tests whether the connection from an address has a call whose client has permissions
+     */
     BufferLimit(long limit, Predicate<SocketAddress> hasPermissions, Consumer<String> warn) {
         this.limit = limit;
         this.hasPermissions = hasPermissions;
         this.warn = warn;
     }
 
-    /** The handler that must precede gRPC in each connection. */
+    /** Returns the handler that must precede gRPC's handler in the pipeline of each connection. */
     ReadThrottle throttle() {
         return throttle;
     }
@@ -49,7 +54,8 @@ final class BufferLimit {
     }
 
     /**
-     * Counts other memory of a connection, or releases it if the number is negative. Does nothing before {@link #add}.
+     * Adds memory other than buffers to a connection's usage, or subtracts it if {@code bytes} is negative. Does
+     * nothing before the connection is passed to {@link #add}.
      */
     static void count(Channel channel, long bytes) {
         if (channel.alloc() instanceof Allocator connection) {
@@ -57,7 +63,10 @@ final class BufferLimit {
         }
     }
 
-    /** Counts other memory of a connection until a write has ended. Does nothing before {@link #add}. */
+    /**
+     * Adds memory other than buffers to a connection's usage until the given write completes. Does nothing before the
+     * connection is passed to {@link #add}.
+     */
     static void countUntil(ChannelFuture write, int bytes) {
         if (write.channel().alloc() instanceof Allocator connection) {
             connection.count(bytes);
@@ -72,7 +81,8 @@ final class BufferLimit {
     }
 
     private void closeLargest() {
-        // Otherwise anyone could displace a client by spreading the load over many small connections.
+        // Prefer to close a connection without permissions. Otherwise an attacker could get a legitimate client
+        // disconnected by spreading its own load over many small connections.
         List<Allocator> anonymous = connections.stream()
                 .filter(each -> !hasPermissions.test(each.channel.remoteAddress()))
                 .toList();
@@ -92,7 +102,8 @@ final class BufferLimit {
 
     /** Closes a connection without waiting for the client. */
     static void close(Channel channel) {
-        // Later, because a handler may be allocating. Past the handlers, because gRPC would wait for the calls to end.
+        // Close in a later task, because a handler may be in the middle of an allocation. Bypass the pipeline's
+        // handlers, because gRPC would wait for the calls to end.
         channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise()));
     }
 
@@ -107,7 +118,7 @@ final class BufferLimit {
 
         private void countObjects(long more) {
             count(more);
-            // Queued tasks may still refer to a stream that is closed.
+            // Released memory may not be free yet, because queued tasks may still refer to the closed stream.
             throttle.addUnfreed(Math.max(0, -more));
         }
 
@@ -137,7 +148,10 @@ final class BufferLimit {
             };
         }
 
-        /** Direct memory without a pool is slow, and the transports need it. */
+        /**
+         * Returns a heap buffer instead, because unpooled direct memory is slow and Consort's transports need the
+         * direct memory.
+         */
         @Override
         protected ByteBuf newDirectBuffer(int capacity, int maxCapacity) {
             return newHeapBuffer(capacity, maxCapacity);

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One call of a client, over gRPC or JSON. Event loop. */
+/** One call from a client, over gRPC or JSON. Must be used on the event loop. */
 abstract class Call {
 
     /** A large response is encoded in chunks of this size, plus at most one row. */
@@ -30,7 +30,7 @@ abstract class Call {
     private final Deque<Runnable> readyListeners = new ArrayDeque<>();
     private final Deque<Runnable> sentListeners = new ArrayDeque<>(0);
 
-    /** The response that is being sent in chunks, and those that follow it. */
+    /** The response that is currently being sent in chunks, followed by the responses that are queued behind it. */
     private final Deque<Response.Cursor> unsent = new ArrayDeque<>(0);
 
     private CompletableFuture<?> lastWrite = CompletableFuture.completedFuture(null);
@@ -38,13 +38,16 @@ abstract class Call {
     private boolean isWaiting;
     private boolean isEnded;
 
-    /** Implements one call. What a method throws ends the call. */
+    /** Implements one call. An exception from any of its methods ends the call. */
     interface Handler<Q> {
 
-        /** Gets the next request. A handler of a stream gets a further one only after {@link Call#requestMore}. */
+        /**
+         * Handles the next request. The handler of a stream receives another request only after it calls
+         * {@link Call#requestMore}.
+         */
         void onRequest(Q request);
 
-        /** The client has sent its last request. */
+        /** Called when the client has sent its last request. */
         default void onHalfClose() {}
     }
 
@@ -58,32 +61,35 @@ abstract class Call {
 
     protected abstract void write(Message response);
 
-    /** Prepares for a response in chunks, and then runs the task. */
+    /** Prepares the transport for sending a response in chunks, and then runs the task. */
     protected abstract void beginChunks(Response<?> response, Runnable then);
 
     protected abstract Response.Encoder encoder(ByteBuf chunk);
 
-    /** The future completes when the socket has taken the chunk. */
+    /** Writes one chunk of a response. The future completes when the chunk has been written to the socket. */
     protected abstract ChannelFuture writeChunk(ByteBuf chunk);
 
     protected abstract void finish(Status status);
 
-    /** Lets the client's next request through. */
+    /** Asks the transport to deliver the client's next request. */
     protected abstract void requestOne();
 
     protected abstract boolean isWritable();
 
-    /** False if the client has not read enough of the previous responses. */
+    /**
+     * Returns true if another response can be sent now, and false while the client has not read enough of the previous
+     * responses.
+     */
     final boolean isReady() {
         return !isSending() && isWritable();
     }
 
-    /** Whether a response in chunks is incomplete. */
+    /** Returns true while a chunked response has not been sent completely. */
     final boolean isSending() {
         return !unsent.isEmpty();
     }
 
-    /** The size of the chunks that were sent since the last call. */
+    /** Returns the number of bytes sent in chunks since the previous invocation of this method. */
     final long takeSentBytes() {
         long bytes = sentBytes;
         sentBytes = 0;
@@ -99,7 +105,7 @@ abstract class Call {
         return loop;
     }
 
-    /** The client's end of the connection. */
+    /** Returns the client's address. */
     final SocketAddress peer() {
         return peer;
     }
@@ -108,12 +114,12 @@ abstract class Call {
         return credentials;
     }
 
-    /** Whether the client prefers an error to waiting at a node that is cut off. */
+    /** Returns true if the client prefers an error to waiting while this node is cut off from the majority. */
     final boolean requiresLeader() {
         return requiresLeader;
     }
 
-    /** Exempts the call from the timeout of requests, because it is a stream, or waits for other clients. */
+    /** Exempts the call from the request timeout. Used for streams, and for calls that wait for other clients. */
     final void beginWaiting() {
         isWaiting = true;
     }
@@ -130,7 +136,10 @@ abstract class Call {
         send(Response.of(response));
     }
 
-    /** A response with items is sent in chunks, as fast as the client reads them. The call is not ready meanwhile. */
+    /**
+     * Sends a response. A response with items is sent in chunks, as fast as the client reads them, and the call is not
+     * ready until the last chunk is sent.
+     */
     final void send(Response<?> response) {
         if (isEnded) {
             return;
@@ -152,8 +161,8 @@ abstract class Call {
     }
 
     /**
-     * Runs a task when no response in chunks is incomplete, or the call has ended. It precedes the tasks of
-     * {@link #whenReady}.
+     * Runs a task as soon as all chunked responses have been sent, or the call has ended. The task runs before the
+     * tasks of {@link #whenReady}.
      */
     final void whenSent(Runnable task) {
         sentListeners.add(task);
@@ -185,10 +194,10 @@ abstract class Call {
         }
         int bytes = chunk.readableBytes();
         writeChunk(chunk).addListener(written -> {
-            // A write fails only if the client is gone, which ends the call.
+            // A write fails only if the client has disconnected, which ends the call anyway.
             if (written.isSuccess()) {
                 sentBytes += bytes;
-                // Unlike execute, this lets the loop serve other connections first.
+                // Unlike execute(), schedule() lets the event loop serve other connections first.
                 loop.schedule(() -> run(this::sendChunk), 0, TimeUnit.NANOSECONDS);
             }
         });
@@ -201,7 +210,7 @@ abstract class Call {
         }
     }
 
-    /** Accepts one more request of a stream, once the client reads its responses. */
+    /** Accepts one more request from the stream, as soon as the client has read enough of the previous responses. */
     final void requestMore() {
         whenReady(this::requestOne);
     }
@@ -211,7 +220,7 @@ abstract class Call {
         ready();
     }
 
-    /** Runs a task when the call is closed, or the client is gone. */
+    /** Runs a task when the call is closed or the client disconnects. */
     final void whenEnded(Runnable task) {
         if (isEnded) {
             task.run();
@@ -221,8 +230,8 @@ abstract class Call {
     }
 
     /**
-     * Like {@link #whenEnded}, but also waits for the call's write, which keeps the request in memory even if the
-     * client has given up.
+     * Like {@link #whenEnded}, but also waits for the call's database write, which keeps the request in memory even if
+     * the client has cancelled the call.
      */
     final void whenReleased(Runnable task) {
         whenEnded(() -> {
@@ -234,13 +243,19 @@ abstract class Call {
         });
     }
 
-    /** Like {@link #await}, for a write. */
+    /**
+     * Like {@link #await}, but also records the future as the call's database write, for which {@code whenReleased}
+     * waits.
+     */
     final <T> void awaitWrite(CompletableFuture<T> write, Consumer<T> then) {
         lastWrite = write;
         await(write, then);
     }
 
-    /** Continues on the event loop with the result of a request. A failure ends the call. Any thread. */
+    /**
+     * Passes the result of a request to {@code then} on the event loop. If the request fails, ends the call with the
+     * error. May be called from any thread.
+     */
     final <T> void await(CompletableFuture<T> request, Consumer<T> then) {
         request.whenCompleteAsync(
                 (result, failure) -> {
@@ -264,14 +279,19 @@ abstract class Call {
         }
     }
 
-    /** The transport may have room again. */
+    /**
+     * Runs the tasks that wait for the call to become ready. Called when the transport's send buffer may have room
+     * again.
+     */
     final void ready() {
         while (!isEnded && !readyListeners.isEmpty() && isReady()) {
             run(readyListeners.remove());
         }
     }
 
-    /** Releases what the call holds. The transport calls this when the client is gone. */
+    /**
+     * Marks the call as ended and releases its resources. The transport calls this method when the client disconnects.
+     */
     final void ended() {
         if (!isEnded) {
             isEnded = true;

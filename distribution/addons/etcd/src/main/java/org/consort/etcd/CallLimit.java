@@ -10,17 +10,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 
-/** Limits the number of calls in progress, and the memory of their requests. Event loop. */
+/** Limits the number of calls in progress, and the memory that their requests use. Runs on the event loop. */
 final class CallLimit {
 
     /**
-     * Small requests always pass, because they renew leases and take locks. The number of calls limits their memory.
+     * Requests up to this size are exempt from the memory limit, because they renew leases and acquire locks. The limit
+     * on the number of calls bounds their memory.
      */
     private static final int SMALL_REQUEST_BYTES = 256;
 
     private static final int SMALL_REQUEST_OPERATIONS = 8;
 
-    /** An operation of a transaction may have five bytes on the wire, but it becomes several objects. */
+    /**
+     * The memory that is counted for each operation of a transaction. An operation may take only five bytes on the
+     * wire, but it is parsed into several objects.
+     */
     private static final int OPERATION_BYTES = 256;
 
     private final String clients;
@@ -29,15 +33,17 @@ final class CallLimit {
     private final Function<Credentials, EtcdError> refusal;
     private final ThrottledWarnings warnings = new ThrottledWarnings();
 
-    /** Each set has the oldest call first. */
+    /** The calls in progress of each connection, oldest first. */
     private final Map<SocketAddress, Set<Call>> callsByPeer = new HashMap<>();
 
     private int calls;
     private long bytes;
 
     /**
-     * @param clients names the clients that share this limit, for the log
-     * @param refusal the error for a client that exceeds a limit
+     * Creates a limit on the number of calls and the bytes of their requests.
+     *
+     * @param clients a description of the clients that share this limit, for log messages
+     * @param refusal returns the error for a client that exceeds a limit
      */
     CallLimit(String clients, int callsLimit, long bytesLimit, Function<Credentials, EtcdError> refusal) {
         this.clients = clients;
@@ -55,20 +61,21 @@ final class CallLimit {
     }
 
     /**
-     * If the limit is reached, ends the oldest call of the busiest connection. That connection must have at least two
-     * calls more than the new call's.
+     * If the limit on calls is reached, ends the oldest call of the connection with the most calls, but only if that
+     * connection has at least two more calls than the new call's connection.
      */
     void makeRoomFor(Call call) {
         if (calls >= callsLimit) {
             Set<Call> busiest = reportBusiest();
             if (busiest.size() > callsByPeer.getOrDefault(call.peer(), Set.of()).size() + 1) {
-                // The call may have begun to execute, and this error leaves its outcome open.
+                // The call may have started to execute, so use an error that tells the client that the outcome is
+                // unknown.
                 busiest.iterator().next().close(EtcdError.TIMEOUT.status());
             }
         }
     }
 
-    /** Counts a call until it ends. Throws etcd's error if there are too many. */
+    /** Counts a call until it ends. Throws the etcd error for rejected calls if the limit on calls is reached. */
     Entry admit(Call call) {
         if (calls >= callsLimit) {
             reportBusiest();
@@ -102,7 +109,7 @@ final class CallLimit {
         return busiest.getValue();
     }
 
-    /** One call. */
+    /** Tracks the memory of one call's current request. */
     final class Entry {
 
         private final Call call;
@@ -113,8 +120,8 @@ final class CallLimit {
         }
 
         /**
-         * Counts a request until the call gets its next one, or is released. Throws etcd's error if there is no room
-         * for it.
+         * Counts a request against the memory limit until the call receives its next request or is released. Throws the
+         * etcd error for rejected calls if the request exceeds the limit.
          */
         void hold(int requestBytes, long operations) {
             bytes -= size;

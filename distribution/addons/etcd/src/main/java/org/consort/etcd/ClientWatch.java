@@ -21,17 +21,17 @@ import org.consort.internal.ComputedList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One watch of a client. If the client reads too slowly, the watch stops listening, and later resumes from the
- * database's history. So a slow client holds at most one revision in memory, and misses no event without being told.
- * Event loop.
+ * One watch of a client. If the client reads too slowly, the watch unsubscribes from the database, and later resumes
+ * from the database's history. A slow client therefore holds at most one revision in memory, and never misses an event
+ * without being notified. Runs on the event loop.
  */
 final class ClientWatch {
 
     private static final int QUEUED_REVISIONS = 256;
 
     /**
-     * Larger responses are sent in chunks. Some JSON clients expect each response in one chunk, so any single event
-     * fits.
+     * Responses up to this size are sent in one piece, and larger ones in chunks. Some JSON clients expect each
+     * response in one chunk, so the size is large enough for any single event.
      */
     private static final int WHOLE_BYTES = 4 << 20;
 
@@ -41,29 +41,36 @@ final class ClientWatch {
     private final long id;
     private final long timeline;
     private final Set<WatchCreateRequest.Filter> filters;
-    /** Only the flags; the client decides how large the rest is. */
+    /**
+     * The flags of the request that created the watch. The other fields are not kept, because the client controls their
+     * size.
+     */
     private final WatchCreateRequest options;
 
     private final KeyRange range;
     private final Consumer<WatchResponse.Builder> cancel;
     private final Runnable tryAgain;
 
-    /** Null while it does not listen. */
+    /** The subscription to the database's events; null while the watch is not subscribed. */
     private @Nullable Subscription subscription;
 
-    /** The client has all events before this revision. */
+    /** The next revision to send. The client has been sent all events before this revision. */
     private long next;
 
-    /** The users with which the permission was checked last. */
+    /** The version of the users against which the client's permission was last checked. */
     private @Nullable Users checked;
 
-    /** The events that wait until the client reads. */
+    /** The events that are held back until the client has read the previous responses. */
     private List<RowEvent> kept = List.of();
 
     private boolean isIdle = true;
     private boolean isClosed;
 
-    /** @param cancel ends the watch with a response that says why */
+    /**
+     * Creates a watch, which does not subscribe until it is started.
+     *
+     * @param cancel ends the watch with a response that gives the reason
+     */
     ClientWatch(
             Call call,
             Store store,
@@ -107,16 +114,17 @@ final class ClientWatch {
         unsubscribe();
     }
 
-    /** Identifies the present period of listening, for {@link #advance}. */
+    /** Returns an object that identifies the current subscription, to be passed to {@link #advance}. */
     Object subscription() {
         return subscription == null ? this : subscription;
     }
 
     /**
-     * Takes the result of {@link Database#watchProgress}. Returns false if it says nothing about this watch: the watch
-     * has not listened all the time since the call, or it is already at a later revision.
+     * Advances the watch to the revision that {@link Database#watchProgress} returned. Returns false if that revision
+     * does not apply to this watch, either because the watch has not been subscribed continuously since the progress
+     * was requested, or because it is already at a later revision.
      *
-     * @param asked the subscription at the time of the call
+     * @param asked the subscription at the time when the progress was requested
      */
     boolean advance(@Nullable Object asked, long revision) {
         if (subscription == null || !subscription.equals(asked) || Math.max(1, revision) < next - 1) {
@@ -126,7 +134,10 @@ final class ClientWatch {
         return true;
     }
 
-    /** Whether the client has requested progress notifications, and has had no event since the last call. */
+    /**
+     * Returns true if the client has requested progress notifications and has been sent no event since the previous
+     * invocation of this method.
+     */
     boolean takeIdle() {
         boolean wasIdle = isIdle;
         isIdle = true;
@@ -142,8 +153,9 @@ final class ClientWatch {
     }
 
     /**
-     * With the quorum protocol, a replica goes back only to recover from its log. In the same timeline, it then repeats
-     * the same writes.
+     * Handles a jump in the replica's history, normally by cancelling the watch as compacted. With the quorum protocol,
+     * a replica returns to an earlier revision only to recover from its log. If the timeline is unchanged, the replica
+     * then repeats the same writes, so the watch resumes instead.
      */
     private void skip(long after, long to) {
         unsubscribe();
@@ -171,17 +183,18 @@ final class ClientWatch {
     }
 
     private void deliver(long revision, List<RowEvent> events) {
-        // If it has to read these events again, it must not begin at an older revision, which may be compacted.
+        // If the watch has to read these events again, it must not resume at an older revision, which may have been
+        // compacted.
         next = revision;
         if (events.size() > EventBudget.HUGE_EVENTS) {
             deliverHuge(revision, events);
         } else if (call.isReady()) {
             send(revision, events);
         } else if (budget.events().keep(heapBytes(events))) {
-            // It keeps these events. If it read them again, thousands of watches would resume, only to find the buffer
-            // full again.
+            // Keep these events in memory. If they were read again from the history, thousands of watches would resume,
+            // only to find the send buffer full again.
             unsubscribe();
-            // A part of a computed list would refer to the whole revision.
+            // Copy the list, because a sublist of a computed list would keep the whole revision in memory.
             kept = List.copyOf(events);
             call.whenReady(() -> {
                 send(revision, takeKept());
@@ -258,14 +271,18 @@ final class ClientWatch {
                 + event.previous().map(Rows::heapBytes).orElse(0L);
     }
 
-    /** The replica has applied the event, and so every change of the users before it. */
+    /**
+     * Returns true if the client may still read the watched range, and otherwise cancels the watch. A local read of the
+     * users is enough, because the replica has applied the event, and therefore every earlier change to the users.
+     */
     private boolean isStillPermitted() {
         Users users = store.localUsers();
         try {
             if (!users.equals(checked)) {
                 Access access = users.access(call.credentials());
                 access.checkRead(range);
-                // A token of the file can be revoked without a change of the users.
+                // Do not cache the check for a token from the token file, which can be revoked without any change to
+                // the users.
                 checked = users.isEnforced() && access.user().isEmpty() ? null : users;
             }
             return true;
@@ -300,7 +317,10 @@ final class ClientWatch {
         private final AtomicInteger queued = new AtomicInteger();
         private Registration registration = () -> {};
 
-        /** Callback thread. */
+        /**
+         * True once the queue has overflowed or the server has stopped; later events are dropped. Used only on the
+         * callback thread.
+         */
         private boolean hasOverflowed;
 
         @Override

@@ -31,10 +31,16 @@ import org.consort.etcd.proto.RevisionRequest;
 import org.consort.etcd.proto.StatusResponse;
 import org.jspecify.annotations.Nullable;
 
-/** The services {@code Cluster} and {@code Maintenance}. The cluster is the group's view, and its missing voters. */
+/**
+ * Implements etcd's {@code Cluster} and {@code Maintenance} services. The cluster's members are the members of the
+ * group's view, plus the voters that are missing from the view.
+ */
 final class ClusterService {
 
-    /** Clients select features by this version of etcd. From this one on, they trust progress notifications. */
+    /**
+     * The etcd version that the server reports. Clients enable features based on it, and they trust progress
+     * notifications from this version on.
+     */
     static final String VERSION = "3.5.13";
 
     static final String CLUSTER_VERSION = "3.5.0";
@@ -53,8 +59,9 @@ final class ClusterService {
     }
 
     /**
-     * Stores this node's URL for the other members, unless they have it. It does so once in each view, so two servers
-     * of one node don't keep overwriting each other. Event loop; a later call makes up for a failure.
+     * Stores this node's client URL in the database for the other members, unless it is already stored. It writes the
+     * URL only once per view, so that two servers on one node do not keep overwriting each other's URL. A failed write
+     * is retried by a later invocation. Must be called on the event loop.
      */
     void announce(String url) {
         String name = store.group().self().name();
@@ -71,7 +78,10 @@ final class ClusterService {
         }
     }
 
-    /** The HTTP API protects a table that has a row of users, even an empty one. */
+    /**
+     * If access is restricted, creates an empty row of users unless the row exists. Consort's HTTP API protects any
+     * table that has a row of users, even an empty row.
+     */
     private CompletableFuture<Long> markAsRestricted() {
         return isRestricted && store.database().get(Store.AUTH, store.authKey()).isEmpty()
                 ? store.withTables(() -> store.database().putIfRevision(Store.AUTH, store.authKey(), 0, new byte[0]))
@@ -106,12 +116,15 @@ final class ClusterService {
         });
     }
 
-    /** A vote belongs to a disk, not to a name. In memory, every member votes. */
+    /**
+     * Returns true if the member is not a voter. A voter is identified by its disk, not only by its name. In an
+     * in-memory group, the list of voters is empty and every member votes.
+     */
     static boolean isLearner(Member member, List<VoterId> voters) {
         return !voters.isEmpty() && !voters.contains(VoterId.of(member));
     }
 
-    /** Whether this node is a learner. */
+    /** Returns true if this node is a learner. */
     static boolean isLearner(Store store) {
         return store.view()
                 .member(store.group().self().name())
@@ -144,7 +157,10 @@ final class ClusterService {
         });
     }
 
-    /** There is never an alarm to list or to clear. A full table accepts writes again as soon as it has room. */
+    /**
+     * Answers a request to list or clear alarms with an empty response. This server never raises an alarm, because a
+     * full table accepts writes again as soon as it has room.
+     */
     CompletableFuture<EmptyResponse> alarm(AlarmRequest request) {
         if (request.getAction() != AlarmRequest.Action.GET && request.getAction() != AlarmRequest.Action.DEACTIVATE) {
             throw EtcdError.own(
@@ -154,12 +170,16 @@ final class ClusterService {
         return completedFuture(store.emptyResponse());
     }
 
-    /** There is nothing to do, because compaction already frees the memory. */
+    /**
+     * Only checks that the client is root. There is nothing to defragment, because compaction already frees the memory.
+     */
     CompletableFuture<EmptyResponse> defragment(Credentials client) {
         return store.authorize(client, Access::checkRoot).thenApply(users -> store.emptyResponse());
     }
 
-    /** Members that have the same rows at a revision return the same hash. */
+    /**
+     * Returns a hash of all rows at a revision. Members that have the same rows at that revision return the same hash.
+     */
     CompletableFuture<HashResponse> hash(Credentials client, RevisionRequest request) {
         Store.Read all = new Store.Read(KeyRange.all(), Math.max(0, request.getRevision()), Integer.MAX_VALUE, false);
         return store.authorize(client, Access::checkRoot)

@@ -5,9 +5,10 @@ import java.time.Instant;
 /**
  * The credentials that a client has presented.
  *
- * @param token empty if it has sent none
- * @param commonName of its verified certificate; empty if it has none
- * @param shownAt when the call began. A token does not expire during a call
+ * @param token the client's token; empty if it sent none
+ * @param commonName the common name in the client's verified certificate; empty if it has no certificate
+ * @param shownAt the time at which the call began. Expiry is checked against this time, so a token does not expire
+ *     during a call
  */
 record Credentials(String token, String commonName, Instant shownAt) {
 

@@ -18,7 +18,10 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives a container's group etcd's durability if nobody has chosen its stack. */
+/**
+ * Switches a container's group to a stack that is as durable as etcd, unless a stack has been chosen for the group
+ * explicitly.
+ */
 final class DefaultStack {
 
     private static final Logger LOG = LoggerFactory.getLogger(DefaultStack.class);
@@ -29,8 +32,8 @@ final class DefaultStack {
     private DefaultStack() {}
 
     /**
-     * Proposes the change once this node has joined. The result completes, never exceptionally, when the group has
-     * decided.
+     * Proposes the stack change once this node has joined, unless a protocol is configured for the group. The returned
+     * future completes when the group has decided, and never completes exceptionally.
      */
     static CompletableFuture<?> apply(Group group, ConfigurationAdmin admin)
             throws IOException, InvalidSyntaxException {
@@ -44,8 +47,9 @@ final class DefaultStack {
     }
 
     /**
-     * Nodes that start together all propose it, and the group refuses all but one. The others ask again, until they see
-     * the change.
+     * Proposes the durable stack if the group still has its initial default stack. Nodes that start together all
+     * propose it, and the group rejects all proposals but one. The rejected nodes retry until they see the stack
+     * change.
      */
     private static CompletableFuture<Group> propose(Group group, int attempts) {
         if (group.epoch() > 1

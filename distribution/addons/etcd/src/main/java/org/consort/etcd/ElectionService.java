@@ -39,13 +39,13 @@ import org.consort.etcd.proto.TxnResponse;
 import org.consort.etcd.proto.UnlockRequest;
 
 /**
- * The services {@code Lock} and {@code Election}. A candidate creates the key {@code NAME/LEASE}, and the oldest key
- * with that prefix wins. etcd's client libraries use the same keys, so they can compete with the callers of these
- * services.
+ * Implements etcd's {@code Lock} and {@code Election} services. A candidate creates the key {@code NAME/LEASE}, and the
+ * oldest key with the prefix {@code NAME/} wins. etcd's client libraries use the same keys, so they can compete with
+ * the callers of these services.
  */
 record ElectionService(Store store, LeaseService leases, Executor readers) {
 
-    /** The time to live of the lease that a caller gets if it names none. */
+    /** The time to live of the lease that is granted to a caller that does not specify a lease. */
     private static final long DEFAULT_SECONDS = 60;
 
     private static final ByteString SLASH = ByteString.copyFromUtf8("/");
@@ -107,9 +107,9 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
     }
 
     /**
-     * Reports the leader at a revision, and continues with the next change.
+     * Sends the leader at the given revision to the client, and repeats this after the next change to the candidates.
      *
-     * @param reported the revision of the leader's key that was reported last
+     * @param reported the revision of the leader key that was last sent to the client
      */
     private void observe(Waiter waiter, ByteString name, long revision, long reported) {
         Call call = waiter.call();
@@ -137,9 +137,11 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
         Waiter waiter = new Waiter(call, store);
         AtomicBoolean hasWon = new AtomicBoolean();
         call.whenEnded(() -> {
-            // If this fails too, the key ends with its lease, as in etcd.
+            // Delete the key of a candidate that has not won. If the deletion fails too, the key expires with its
+            // lease, as in etcd.
             enqueued.thenAccept(key -> {
-                // A key that existed before may be that of a call that holds the lock.
+                // A key that existed before this call may belong to another call that holds the lock, so keep it unless
+                // this call had to wait.
                 if (!hasWon.get() && (key.getVersion() == 1 || waiter.hasWaited())) {
                     deleteIfUnchanged(client, key);
                 }
@@ -163,7 +165,10 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                 .build();
     }
 
-    /** If the key has changed, a later call with the same lease has taken it over. */
+    /**
+     * Deletes a candidate's key unless it has been modified, which means that a later call with the same lease has
+     * taken it over.
+     */
     private CompletableFuture<TxnResponse> deleteIfUnchanged(Credentials client, KeyValue key) {
         return runIf(
                 client,
@@ -174,7 +179,7 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                 delete(key.getKey()));
     }
 
-    /** Creates the candidate's key. A key that exists keeps its place in the queue. */
+    /** Creates the candidate's key. If the key already exists, it keeps its place in the queue. */
     private CompletableFuture<KeyValue> enqueue(Credentials client, AcquireRequest request, long lease) {
         String hex = Long.toString(lease, 16);
         LeaderKey candidate = LeaderKey.newBuilder()
@@ -192,7 +197,10 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
                 .thenApply(done -> done.getResponses(1).getResponseRange().getKvs(0));
     }
 
-    /** Waits for the next older candidate to go, until there is none. So a release wakes only one waiter. */
+    /**
+     * Waits until no older candidate is left. Each waiter watches only its immediate predecessor, so releasing the lock
+     * wakes only one waiter.
+     */
     private void awaitTurn(Waiter waiter, LeaderKey candidate, Consumer<ResponseHeader> won) {
         Key own = Rows.key(candidate.getKey());
         waiter.call().await(candidates(waiter.call().credentials(), candidate.getName(), 0), found -> {
@@ -273,7 +281,9 @@ record ElectionService(Store store, LeaseService leases, Executor readers) {
         return EmptyResponse.newBuilder().setHeader(header).build();
     }
 
-    /** These services have no error codes in etcd. */
+    /**
+     * Returns an error with the code UNKNOWN, because etcd defines no error codes for the lock and election services.
+     */
     private static StatusRuntimeException failure(String text) {
         return Status.UNKNOWN.withDescription(text).asRuntimeException();
     }

@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. It starts again when the groups of the
- * container change.
+ * Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. The server is restarted when the
+ * container's set of groups changes.
  */
 @Component(
         service = {},
@@ -42,7 +42,7 @@ public final class EtcdComponent {
     private final EtcdServer server;
     private final GrpcLog grpcLog;
 
-    /** Opens the port. {@code status} reports a failure. */
+    /** Starts the server and opens its port. If that fails, the {@code status} command reports the failure. */
     @Activate
     public EtcdComponent(
             BundleContext context,

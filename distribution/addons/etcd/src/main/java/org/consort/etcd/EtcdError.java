@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The errors of etcd. Clients recognize them by their exact code and text.
+ * etcd's errors. Clients recognize them by their exact code and text.
  *
- * <p>A write that may have been executed gets {@link #TIMEOUT} or {@link #CONNECTION_LOST}. Never use the codes
- * CANCELLED and DEADLINE_EXCEEDED: etcd's client repeats any request after them.
+ * <p>A write that may have been executed fails with {@link #TIMEOUT} or {@link #CONNECTION_LOST}. Never use the codes
+ * CANCELLED and DEADLINE_EXCEEDED, because etcd's client retries any request that fails with them.
  */
 enum EtcdError {
     EMPTY_KEY(Status.INVALID_ARGUMENT, "key is not provided"),
@@ -84,17 +84,17 @@ enum EtcdError {
         }
     }
 
-    /** An error that etcd does not have. */
+    /** Returns a Consort-specific error, for which etcd has no equivalent. */
     static StatusRuntimeException own(Status kind, String text) {
         return kind.withDescription("consort: " + text).asRuntimeException();
     }
 
-    /** Whether the database has rejected a request for this reason. */
+    /** Returns true if the exception means that the database rejected a request with the given error. */
     static boolean isRejection(Throwable thrown, DatabaseError error) {
         return unwrap(thrown) instanceof RejectedException rejected && rejected.errorCode() == error;
     }
 
-    /** Whether the group has not executed a request for this reason. */
+    /** Returns true if the exception means that the group did not execute a request, for the given reason. */
     static boolean isRefusal(Throwable thrown, Outcome.Reason reason) {
         return unwrap(thrown) instanceof NotExecutedException refused && refused.reason() == reason;
     }
@@ -113,7 +113,7 @@ enum EtcdError {
         } else if (cause instanceof RejectedExecutionException) {
             return TOO_MANY_REQUESTS.status();
         } else if (cause instanceof IllegalArgumentException) {
-            // A limit of the database, such as the length of keys.
+            // The request exceeds a limit of the database, such as the maximum key length.
             return Status.INVALID_ARGUMENT.withDescription("consort: " + cause.getMessage());
         }
         LOG.error("an etcd request failed unexpectedly; please report this", cause);
@@ -124,14 +124,16 @@ enum EtcdError {
         return switch (reason) {
             case BUSY -> TOO_MANY_REQUESTS;
             case TOO_LARGE -> REQUEST_TOO_LARGE;
-            // Not "no leader": what was refused may be a read that follows the call's write.
+            // Do not report "no leader", which implies that nothing was executed: the refused request may be a read
+            // that follows the call's write.
             default -> TIMEOUT;
         };
     }
 
     private static Status rejection(DatabaseError error, RejectedException rejected) {
         return switch (error) {
-            // Of the steps that this front end uses, only an update of a missing row can conflict.
+            // Among the transaction steps that this front end uses, only an update of a missing row can cause a
+            // conflict.
             case CONFLICT -> KEY_NOT_FOUND.status();
             case COMPACTED -> COMPACTED.status();
             case FUTURE_REVISION -> FUTURE_REVISION.status();

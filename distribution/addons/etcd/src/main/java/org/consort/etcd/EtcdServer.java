@@ -41,13 +41,22 @@ public final class EtcdServer implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
-    /** As in etcd, so that a request that is slightly too large gets etcd's own error. */
+    /**
+     * The maximum size of a gRPC message. As in etcd, it exceeds the request limit, so that a slightly oversized
+     * request fails with etcd's own error instead of gRPC's.
+     */
     private static final int MESSAGE_BYTES = Routes.REQUEST_BYTES + (512 << 10);
 
-    /** One connection can't take all calls of the server. */
+    /**
+     * The maximum number of concurrent calls per connection, which keeps one connection from using up the server's
+     * limit on calls.
+     */
     private static final int CALLS_PER_CONNECTION = Routes.MAX_CALLS / 4;
 
-    /** Together with {@link #FLUSH_MILLIS}, this is less than the default of {@code leave.grace.ms}. */
+    /**
+     * How long requests may take to finish when the server closes. This time plus {@link #FLUSH_MILLIS} is less than
+     * the default of {@code leave.grace.ms}.
+     */
     private static final long DRAIN_MILLIS = 4_000;
 
     private static final long FLUSH_MILLIS = 500;
@@ -82,15 +91,16 @@ public final class EtcdServer implements AutoCloseable {
                 .channelFactory(port::newServerChannel)
                 .bossEventLoopGroup(threads.loops())
                 .workerEventLoopGroup(threads.loops())
-                // PortSharing sets this option. Setting it again logs a stack trace for each client that is gone by
-                // then.
+                // PortSharing already sets this option. Setting it again would log a stack trace for each client that
+                // has disconnected in the meantime.
                 .withChildOption(ChannelOption.SO_KEEPALIVE, null)
                 .directExecutor()
                 .fallbackHandlerRegistry(new GrpcMethods(routes, port))
-                // With a window that adapts, every burst of requests costs a ping and its answer.
+                // Use a fixed window. With an adaptive window, every burst of requests costs a ping and its reply.
                 .flowControlWindow(MESSAGE_BYTES)
                 .maxInboundMessageSize(MESSAGE_BYTES)
-                // As in etcd. With gzip, a few bytes from anyone would cost the event loop megabytes.
+                // Disable compression, as etcd does. With gzip, a few bytes from any client could make the event loop
+                // decompress megabytes.
                 .decompressorRegistry(DecompressorRegistry.emptyInstance().with(Codec.Identity.NONE, false))
                 .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
                 .maxConnectionIdle(JsonGateway.IDLE_SECONDS, TimeUnit.SECONDS)
@@ -119,7 +129,11 @@ public final class EtcdServer implements AutoCloseable {
                 group, EtcdSettings.of(Map.copyOf(settings), Path.of("")), CompletableFuture.completedFuture(group));
     }
 
-    /** @param stackChosen writes wait until this is complete */
+    /**
+     * Opens the port, with settings that are already parsed.
+     *
+     * @param stackChosen a future that completes when the group's stack has been chosen; writes wait for it
+     */
     static EtcdServer start(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) throws IOException {
         Store store = new Store(group, settings, stackChosen);
         Threads threads = Threads.start();
@@ -143,19 +157,19 @@ public final class EtcdServer implements AutoCloseable {
         return settings.protocol("quorum").with("quorum.storage", "durable");
     }
 
-    /** The URL at which clients reach this server. */
+    /** Returns the URL at which clients reach this server. */
     public String url() {
         return url;
     }
 
-    /** The port that this server listens on. */
+    /** Returns the port that this server listens on. */
     public int port() {
         return portNumber;
     }
 
     /**
-     * Closes the port, and sends the clients to other nodes. Streams end at once, and other requests get four seconds
-     * to finish. Returns when all connections are closed. The node stays in its group.
+     * Closes the port, which makes the clients fail over to other nodes. Streams end immediately, and other requests
+     * get four seconds to finish. Returns when all connections are closed. The node stays in its group.
      */
     @Override
     public void close() {
@@ -180,11 +194,12 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * gRPC's shutdownNow would end the calls with CANCELLED. etcd's client then repeats a write, and gives up a watch.
+     * Shuts the server down gracefully. It avoids gRPC's {@code shutdownNow}, which would end the calls with CANCELLED
+     * and thereby make etcd's client retry writes and abandon watches.
      */
     private void drain() {
         try {
-            // This sends GOAWAY, so the clients don't resume their streams here.
+            // This sends GOAWAY, so that clients do not reopen their streams on this server.
             server.shutdown();
             threads.loop().execute(routes::drain);
             if (!port.awaitClosed(DRAIN_MILLIS)) {
@@ -199,7 +214,10 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** An exception would cancel all later checks. */
+    /**
+     * Runs the periodic checks and logs any exception, which would otherwise make the scheduler cancel all later
+     * checks.
+     */
     private void tryCheck(Store store, ClusterService cluster) {
         try {
             check(store, cluster);
@@ -235,7 +253,10 @@ public final class EtcdServer implements AutoCloseable {
         }
     }
 
-    /** How the group guarantees less than etcd; empty if it does not. */
+    /**
+     * Returns a warning that describes how the group's guarantees are weaker than etcd's, or an empty string if they
+     * are not weaker.
+     */
     static String configurationWarning(Group group) {
         if (group.state() == Group.State.ACTIVE && group.view().policy() == View.Policy.LAST_SURVIVOR) {
             return "with the policy 'last-survivor', both sides of a partition accept writes, and all keys are lost if all"

@@ -14,8 +14,8 @@ import org.consort.spi.Settings;
 /**
  * The settings of a server; see docs/reference/etcd.md.
  *
- * @param advertise the URL for other clients; empty to derive it from the address
- * @param credentials the file of Consort's tokens
+ * @param advertise the client URL that this server advertises; empty to derive it from the address
+ * @param credentials the path of Consort's token file
  * @param isRestricted whether only clients with a token or a certificate may connect
  */
 record EtcdSettings(
@@ -47,14 +47,18 @@ record EtcdSettings(
             "transaction.limit",
             "watch.progress.ms");
 
-    /** @param operations in one list of a transaction */
+    /**
+     * The resource limits of a server.
+     *
+     * @param operations the maximum number of operations in one list of a transaction
+     */
     record Limits(int connections, long bufferBytes, int operations) {}
 
     /**
-     * Checks the settings.
+     * Parses and validates the settings.
      *
-     * @param home the folder against which the names of files are resolved
-     * @throws IllegalArgumentException if one is unknown or invalid
+     * @param home the directory against which file names are resolved
+     * @throws IllegalArgumentException if a setting is unknown or invalid
      */
     static EtcdSettings of(Map<String, String> values, Path home) {
         Settings given = new Settings(PID, values).allow(KNOWN);
@@ -110,7 +114,7 @@ record EtcdSettings(
         return parts.matches() && (parts.group(2) == null || Integer.parseInt(parts.group(2)) <= 65_535);
     }
 
-    /** The URL at which clients reach a server that has this port. */
+    /** Returns the URL at which clients reach the server, given the port that it listens on. */
     String url(int port) {
         String host = address.getHostString();
         return advertise.orElse((tls.isPresent() ? "https://" : "http://")

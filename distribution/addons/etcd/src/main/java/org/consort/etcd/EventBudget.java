@@ -4,15 +4,15 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Limits the events that the watches of a server hold. A watch that finds no room drops its events, and reads them from
- * the history later. Event loop.
+ * Limits the memory of the events that a server's watches hold. A watch whose events do not fit drops them, and later
+ * reads them again from the history. Runs on the event loop.
  */
 final class EventBudget {
 
-    /** A revision with more events is huge. */
+    /** A revision counts as huge if it has more than this number of events. */
     static final int HUGE_EVENTS = 4096;
 
-    /** The memory for listing one event while its revision is sent. */
+    /** The memory that each event takes in the list of a revision's events while that revision is being sent. */
     private static final int LISTED_BYTES = 32;
 
     private final long limitBytes;
@@ -20,12 +20,17 @@ final class EventBudget {
     private long keptBytes;
     private long listedBytes;
 
-    /** @param limitBytes for kept events, and again for the lists of huge revisions */
+    /**
+     * Creates an empty budget.
+     *
+     * @param limitBytes the limit for events that wait for their client; the event lists of huge revisions have a
+     *     separate limit of the same size
+     */
     EventBudget(long limitBytes) {
         this.limitBytes = limitBytes;
     }
 
-    /** Counts events that wait for their client. Returns false if there is no room. */
+    /** Reserves memory for events that wait for their client to read. Returns false if they would exceed the limit. */
     boolean keep(long bytes) {
         if (keptBytes + bytes > limitBytes) {
             return false;
@@ -39,8 +44,8 @@ final class EventBudget {
     }
 
     /**
-     * Counts a huge revision until {@link #endSending}. If too many are being sent, it returns false, and runs the task
-     * later.
+     * Reserves memory for a huge revision until {@link #endSending}. If too many huge revisions are being sent, returns
+     * false and runs {@code tryAgain} later.
      */
     boolean beginSending(int events, Runnable tryAgain) {
         if (listedBytes >= limitBytes) {
@@ -60,7 +65,10 @@ final class EventBudget {
         waiting.remove(tryAgain);
     }
 
-    /** Also called once a second, because a watch may not use its turn. */
+    /**
+     * Wakes the watch that has waited longest, if there is room. This is also called once a second, because a woken
+     * watch may send nothing and thus never wake the next one.
+     */
     void wakeOne() {
         if (listedBytes < limitBytes && !waiting.isEmpty()) {
             Runnable first = waiting.iterator().next();

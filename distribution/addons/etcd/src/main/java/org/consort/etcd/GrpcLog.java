@@ -9,15 +9,15 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 
 /**
- * Passes on one message of gRPC's log per minute. gRPC logs a stack trace for each oversized or malformed request, with
- * {@code java.util.logging}. In a container, that would go to the console's file, and any client could fill the disk.
- * Thread-safe.
+ * Forwards at most one message per minute from gRPC's log. gRPC logs a stack trace for each oversized or malformed
+ * request, using {@code java.util.logging}. In a container, that output would go to the console's log file, so any
+ * client could fill the disk. Thread-safe.
  */
 final class GrpcLog extends Handler {
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** A logger forgets its handlers if nothing refers to it. */
+    /** A strong reference to gRPC's logger, which could otherwise be garbage-collected and lose its handlers. */
     private final Logger source = Logger.getLogger("io.grpc");
 
     private final AtomicLong dueNanos = new AtomicLong(System.nanoTime());
@@ -27,7 +27,7 @@ final class GrpcLog extends Handler {
         this.target = target;
     }
 
-    /** Takes over gRPC's log until it is closed. */
+    /** Redirects gRPC's log to the target until the returned handler is closed. */
     static GrpcLog redirect(Consumer<String> target) {
         GrpcLog log = new GrpcLog(target);
         log.source.addHandler(log);

@@ -29,10 +29,10 @@ import java.util.Objects;
 import org.consort.etcd.proto.EmptyResponse;
 import org.jspecify.annotations.Nullable;
 
-/** Serves the routes over gRPC. Event loop. */
+/** Serves the routes over gRPC. Runs on the event loop. */
 final class GrpcMethods extends HandlerRegistry {
 
-    /** A client is slow if more than this waits for it in one call. */
+    /** A client counts as slow if more than this many bytes are waiting to be sent to it in one call. */
     static final int SEND_BUFFER_BYTES = 256 << 10;
 
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -56,16 +56,17 @@ final class GrpcMethods extends HandlerRegistry {
         return byName.get(name);
     }
 
-    @SuppressWarnings("unchecked") // A message's parser parses its own type.
+    @SuppressWarnings("unchecked") // The cast is safe, because a message's parser returns messages of the same type.
     private <Q extends Message> ServerMethodDefinition<byte[], Message> define(Route<Q> route) {
-        // On the heap, unknown fields can take a hundred times their size.
+        // Discard unknown fields, because on the heap they can take a hundred times their encoded size.
         Parser<Q> parser =
                 DiscardUnknownFieldsParser.wrap((Parser<Q>) route.prototype().getParserForType());
-        // A server only writes responses, so their marshaller needs no particular prototype.
+        // A server writes responses but never parses them, so any prototype will do for the response marshaller.
         MethodDescriptor<byte[], Message> method = MethodDescriptor.newBuilder(
                         new BytesMarshaller(), ProtoLiteUtils.<Message>marshaller(EmptyResponse.getDefaultInstance()))
                 .setFullMethodName(route.name())
-                // With UNARY, gRPC would hold the headers back, and miss a response that is sent in chunks.
+                // With UNARY, gRPC would delay the headers until it sends the response, and it does not see a response
+                // that is sent in chunks.
                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                 .build();
         return ServerMethodDefinition.create(method, (call, headers) -> {
@@ -83,7 +84,10 @@ final class GrpcMethods extends HandlerRegistry {
         });
     }
 
-    /** Leaves the parsing to the call, which knows whether its client may send that much. */
+    /**
+     * Passes a request on as raw bytes. The call parses the bytes later, after checking that its client may send a
+     * request of that size.
+     */
     private static final class BytesMarshaller implements MethodDescriptor.Marshaller<byte[]> {
 
         @Override
@@ -103,14 +107,14 @@ final class GrpcMethods extends HandlerRegistry {
 
     private static final class GrpcCall<Q extends Message> extends Call {
 
-        /** Enough for a tag and a length. */
+        /** The space reserved for a protobuf tag and a length. */
         private static final int PREFIX_BYTES = 16;
 
         private final ServerCall<byte[], Message> call;
         private final Parser<Q> parser;
         private final StreamCounter.Usage usage;
 
-        /** Null only if the call was refused. */
+        /** The handler of the call's requests; null only if the call was rejected. */
         private @Nullable AdmittedCall<Q> admitted;
 
         private boolean hasRequest;
@@ -138,7 +142,7 @@ final class GrpcMethods extends HandlerRegistry {
             }
             run(() -> {
                 admitted = routes.start(route, this);
-                // This may deliver a request at once, so it must wait until gRPC has the listener.
+                // requestOne() may deliver a request immediately, so defer it until gRPC has received the listener.
                 loop().execute(() -> run(this::requestOne));
             });
             return new Listener(route.streams());
@@ -170,7 +174,8 @@ final class GrpcMethods extends HandlerRegistry {
                         "the request was executed, but its response exceeds gRPC's limit of 2 GiB: use smaller ranges");
             }
             sendHeaders();
-            // The chunks must follow what gRPC has queued. It submits the task for that before the present task ends.
+            // The chunks must follow the frames that gRPC has queued. gRPC submits the task that writes those frames
+            // before the current task ends, so deferring twice runs after that task.
             loop().execute(() -> loop().execute(() -> run(then)));
         }
 
@@ -180,14 +185,14 @@ final class GrpcMethods extends HandlerRegistry {
             return (part, parent, isFirst) -> {
                 int needed = PREFIX_BYTES + part.head().getSerializedSize();
                 if (needed > CHUNK_BYTES) {
-                    // Otherwise the buffer would double until it fits.
+                    // Allocate the exact size. Otherwise the buffer would keep doubling until the part fits.
                     chunk.capacity(chunk.writerIndex() + needed);
                 }
                 if (parent.isPresent()) {
                     out.writeTag(parent.get().field().getNumber(), WireFormat.WIRETYPE_LENGTH_DELIMITED);
                     out.writeUInt64NoTag(part.size());
                 } else {
-                    // gRPC's prefix: not compressed, and the length.
+                    // Write gRPC's message prefix: the flag for "not compressed", and the length.
                     chunk.writeByte(0).writeInt((int) part.size());
                 }
                 part.head().writeTo(out);

@@ -29,17 +29,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A call in JSON. The body has all requests, one object after another. A stream has one chunk for each response, unless
- * that is very large. Event loop.
+ * A call over HTTP/1.1 with JSON messages. The request body contains all of the call's requests, as consecutive JSON
+ * objects. A streaming call sends each response as one HTTP chunk, unless the response is very large. Runs on the event
+ * loop.
  */
 final class JsonCall extends Call {
 
     private static final int MAX_REQUESTS = 4096;
 
-    /** Each value becomes several objects while the event loop parses the body. */
+    /**
+     * The maximum number of JSON values in a request body. It is limited because the event loop creates several objects
+     * for each value that it parses.
+     */
     private static final int MAX_VALUES = 1 << 15;
 
-    /** etcd also ignores unknown fields, and Patroni sends some. */
+    /** The parser ignores unknown fields, as etcd does, because Patroni sends some. */
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
     private static final JsonFormat.Printer PRINTER =
@@ -69,7 +73,7 @@ final class JsonCall extends Call {
         });
     }
 
-    @SuppressWarnings("unchecked") // A message's builder builds its own type.
+    @SuppressWarnings("unchecked") // The cast is safe, because a message's builder builds messages of the same type.
     private static <Q extends Message> List<Q> parse(Q prototype, String body, int limit) {
         List<Q> requests = new ArrayList<>();
         try {
@@ -150,12 +154,12 @@ final class JsonCall extends Call {
         };
     }
 
-    /** Ends the call with a body that is no message. */
+    /** Ends the call with a JSON body that is not a protobuf message. */
     void respond(HttpResponseStatus status, String json) {
         respond(status, contentType, json);
     }
 
-    /** The same in another format than JSON. */
+    /** Ends the call with a body of the given content type. */
     void respond(HttpResponseStatus status, String type, String body) {
         contentType = type;
         whole(status, body);
@@ -176,7 +180,10 @@ final class JsonCall extends Call {
         }
     }
 
-    /** Has the fields of both forms that etcd uses: for a whole response, and within a stream. */
+    /**
+     * Converts a status to a JSON error. The object has the fields of both of etcd's error formats: the format for a
+     * whole response, and the format within a stream.
+     */
     private static JsonObject error(Status status) {
         JsonObject error = new JsonObject();
         error.addProperty("error", status.getDescription());

@@ -33,12 +33,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. Also serves the version,
- * probes and metrics. Event loop.
+ * Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. It also serves the version,
+ * health probes and metrics. Runs on the event loop.
  */
 final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
-    /** The largest request, in base64. */
+    /** The maximum size of a request body, which is enough for the largest request in base64 encoding. */
     private static final int BODY_BYTES = 3 << 20;
 
     /** A connection without calls is closed after this time. */
@@ -144,7 +144,10 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                 .contains(value);
     }
 
-    /** A liveness probe asks for a serializable check, so that a node is not restarted because others are down. */
+    /**
+     * Checks the node's health. A serializable check looks only at this node. Liveness probes use it, so that a node is
+     * not restarted because other nodes are down.
+     */
     private CompletableFuture<Boolean> isHealthy(boolean isSerializable) {
         if (isSerializable) {
             return CompletableFuture.completedFuture(!store.hasLeft());
@@ -196,8 +199,8 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     /**
-     * Lets the current call respond before the server closes the connection. It is the last handler, so the others can
-     * still close at once.
+     * Delays the closing of the connection until the current call has responded. This is the last handler in the
+     * pipeline, so the other handlers can still close the connection immediately.
      */
     private final class GracefulClose extends ChannelOutboundHandlerAdapter {
 
@@ -211,7 +214,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
             if (current == null) {
                 flushAndClose.run();
             } else {
-                // A call writes its status after it has ended.
+                // Close in a later task, because a call writes its status only after it has run its end listeners.
                 current.whenEnded(() -> context.executor().execute(flushAndClose));
             }
         }

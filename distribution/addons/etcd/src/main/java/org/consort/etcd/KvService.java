@@ -15,13 +15,23 @@ import org.consort.etcd.proto.RangeRequest;
 import org.consort.etcd.proto.RevisionRequest;
 import org.consort.etcd.proto.TxnRequest;
 
-/** The service {@code KV}. Every write is one log entry, which the members evaluate when they apply it. */
+/**
+ * Implements etcd's {@code KV} service. Every write is one log entry, which the members evaluate when they apply it.
+ */
 record KvService(Store store, int transactionLimit, Executor readers, ResponseBudget budget) {
 
-    /** @param heldBytes the memory of the rows that it refers to; 0 if it is small enough to be sent at once */
+    /**
+     * A response that is ready to be sent.
+     *
+     * @param heldBytes the memory of the rows that the response refers to; 0 if the response is small enough to be sent
+     *     in one piece
+     */
     private record Prepared(Response<?> response, long heldBytes) {}
 
-    /** If the response has to wait for memory, it is dropped, and the range is read again. */
+    /**
+     * Reads a range and sends the response. If the response does not fit into the memory budget, it is dropped, and the
+     * range is read again when memory is available.
+     */
     void range(Call call, RangeRequest request) {
         RangeQuery query = new RangeQuery(request);
         Store.Read read =
@@ -37,7 +47,7 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
                                     .sum()
                             : 0);
         });
-        // The call must not refer to a result that is dropped.
+        // This reference is cleared after the read, so that the call does not keep a dropped result in memory.
         AtomicReference<CompletableFuture<?>> pending = new AtomicReference<>(result);
         call.whenEnded(() -> Optional.ofNullable(pending.get()).ifPresent(reading -> reading.cancel(false)));
         call.await(result, prepared -> {
@@ -49,7 +59,10 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
         });
     }
 
-    /** Builds a small response, or measures a large one, so that the event loop need not. */
+    /**
+     * Builds the message of a small response, or computes the size of a large one, so that the event loop does not have
+     * to.
+     */
     private static Response<?> prepare(Response<?> response) {
         Response<?> built = response.builtUpTo(Call.CHUNK_BYTES);
         built.size();
@@ -69,8 +82,8 @@ record KvService(Store store, int transactionLimit, Executor readers, ResponseBu
     }
 
     /**
-     * If the database rejects the request as too large, nothing has changed. It then waits for the budget, and runs as
-     * a large transaction.
+     * Executes a write and sends the response. If the database rejects the write as too large, nothing has changed, so
+     * the write waits for the memory budget and is retried as a large transaction.
      */
     private <M extends Message> void write(
             Call call, Function<TxnPlan, Function<TxnPlan.Results, Response<M>>> planner) {

@@ -22,10 +22,10 @@ import org.consort.etcd.proto.LeaseLeasesResponse;
 import org.consort.etcd.proto.LeaseRequest;
 import org.consort.etcd.proto.LeaseResponse;
 
-/** The service {@code Lease}, on the leases of the table. */
+/** Implements etcd's {@code Lease} service with the leases of the served table. */
 record LeaseService(Store store) {
 
-    /** etcd also rounds shorter times up to this. */
+    /** The minimum time to live of a lease. Shorter times are rounded up to this value, as in etcd. */
     private static final long MIN_SECONDS = 2;
 
     private static final int MAX_CONCURRENT_RENEWALS = 256;
@@ -33,7 +33,8 @@ record LeaseService(Store store) {
     CompletableFuture<LeaseResponse> grant(Credentials client, LeaseGrantRequest request) {
         EtcdError.LEASE_TOO_LONG.throwIf(request.getTTL() > LockRequest.MAX_DURATION.toSeconds());
         Duration time = Duration.ofSeconds(Math.max(MIN_SECONDS, request.getTTL()));
-        // Random, so that a client of an earlier group with this address can't renew another client's lease.
+        // The ID is random, so that a client of an earlier group at the same address cannot accidentally renew another
+        // client's lease.
         long id = request.getID() == 0 ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : request.getID();
         return asWriter(client, () -> store.database().grantLease(store.table(), id, time))
                 .thenApply(granted -> response(id, time.toSeconds()).build());
@@ -81,7 +82,7 @@ record LeaseService(Store store) {
         return new KeepAliveStream(call, this);
     }
 
-    /** A lease that has ended has a time to live of 0. */
+    /** Renews a lease. If the lease has expired or was revoked, the response reports a time to live of 0. */
     private CompletableFuture<LeaseResponse> renew(Credentials client, long id) {
         return asWriter(client, () -> store.database().renewLease(store.table(), id))
                 .exceptionallyCompose(failure -> EtcdError.isRejection(failure, DatabaseError.NO_SUCH_LEASE)
@@ -91,8 +92,9 @@ record LeaseService(Store store) {
     }
 
     /**
-     * Rounds down, so that clients never count on too much time. But 0 would mean that a short lease of a Java program
-     * has ended.
+     * Converts a time to live to whole seconds. It rounds down, so that clients never rely on more time than they have.
+     * But a sub-second lease, which a Java program can create, is reported as 1, because 0 would mean that it has
+     * expired.
      */
     private static long seconds(Duration time) {
         return time.isZero() ? 0 : Math.max(1, time.toSeconds());

@@ -5,14 +5,17 @@ import org.consort.Group;
 import org.consort.database.TableInfo;
 
 /**
- * The metrics of etcd that mean the same here, and those of the certificate, in Prometheus's text format. The node's
- * HTTP port has all others.
+ * Renders metrics in Prometheus's text format: the etcd metrics that have the same meaning in Consort, and the metrics
+ * of the TLS certificate. All other metrics are served on the node's HTTP port.
  */
 record MetricsPage(Store store, Optional<TlsFiles> tls) {
 
     static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
-    /** Needs no other node. Throws etcd's error if the client must show a token. */
+    /**
+     * Returns the metrics page, without contacting any other node. Throws an etcd error if a token is required and the
+     * client has not presented a valid one.
+     */
     String text(Credentials client) {
         store.checkTokenOfFile(client);
         Group group = store.group();

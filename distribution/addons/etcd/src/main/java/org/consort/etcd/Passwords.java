@@ -8,7 +8,10 @@ import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
 import org.consort.etcd.proto.StoredAuth;
 
-/** Hashes passwords with PBKDF2 (RFC 8018). This takes 0.1 to 0.3 seconds on purpose, so it has its own thread. */
+/**
+ * Hashes passwords with PBKDF2 (RFC 8018). Hashing deliberately takes 0.1 to 0.3 seconds, so it runs on a dedicated
+ * thread.
+ */
 final class Passwords {
 
     private static final String ALGORITHM = "PBKDF2WithHmacSHA512";
@@ -24,7 +27,7 @@ final class Passwords {
         return ByteString.copyFrom(bytes);
     }
 
-    /** A user with this password, and no roles. */
+    /** Returns a user with the given password and no roles. */
     static StoredAuth.User userWith(String password) {
         StoredAuth.User salted = userWithoutPassword();
         return salted.toBuilder()
@@ -32,7 +35,7 @@ final class Passwords {
                 .build();
     }
 
-    /** No password matches this user, but checking one takes the usual time. */
+    /** Returns a user that no password matches. Checking a password against this user still takes the usual time. */
     static StoredAuth.User userWithoutPassword() {
         return StoredAuth.User.newBuilder()
                 .setSalt(randomBytes())
@@ -44,7 +47,10 @@ final class Passwords {
         return MessageDigest.isEqual(hash(password, user), user.getHash().toByteArray());
     }
 
-    /** For comparisons in memory. It is too easy to crack to be stored. */
+    /**
+     * Returns a fast hash of the password, for comparisons in memory only. It must not be stored, because it is too
+     * easy to crack.
+     */
     static byte[] quickDigest(String password, StoredAuth.User user) {
         return hash(password, user.toBuilder().setIterations(1).build());
     }

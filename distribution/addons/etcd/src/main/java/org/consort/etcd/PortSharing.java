@@ -36,12 +36,13 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * Serves gRPC and JSON on one port. It takes each new connection from gRPC's server socket, ends TLS, and looks at the
- * first bytes. Only connections with the preface of HTTP/2 go back to gRPC. Event loop.
+ * Serves gRPC and JSON on one port. It intercepts each new connection on gRPC's server socket, terminates TLS, and
+ * inspects the first bytes. Only connections that begin with the HTTP/2 preface are handed back to gRPC. Runs on the
+ * event loop.
  */
 final class PortSharing extends ChannelInboundHandlerAdapter {
 
-    /** "PRI ", with which no request of HTTP/1.1 begins. */
+    /** The first four bytes of the HTTP/2 preface, "PRI ". No HTTP/1.1 request begins with them. */
     private static final int PREFACE = 0x50524920;
 
     private static final long FIRST_BYTES_SECONDS = 10;
@@ -58,8 +59,10 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final ThrottledWarnings warnings = new ThrottledWarnings();
 
     /**
-     * @param hasPermissions whether the connection from an address has a call with permissions
-     * @param isJoining whether new gRPC connections have to wait
+     * Creates the handler for the server socket.
+     *
+     * @param hasPermissions tests whether the connection from an address has a call whose client has permissions
+     * @param isJoining returns true while the node is joining, during which new gRPC connections have to wait
      * @param json adds the handlers for HTTP/1.1 to a connection
      */
     PortSharing(
@@ -75,8 +78,11 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         this.json = json;
     }
 
-    /** Creates the one event loop. gRPC registers each connection that it gets, but these already are registered. */
-    @SuppressWarnings("deprecation") // Netty 4.1 lacks the replacement.
+    /**
+     * Creates the server's single event loop. The loop ignores a second registration of a channel, because gRPC
+     * registers each connection that it receives, and this class has already registered those connections.
+     */
+    @SuppressWarnings("deprecation") // Netty 4.1 does not have the replacement for the deprecated API.
     static EventLoopGroup newEventLoop() {
         return new NioEventLoopGroup(1, new DefaultThreadFactory("consort-etcd", true)) {
             @Override
@@ -90,14 +96,17 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         NioServerSocketChannel server = new NioServerSocketChannel();
         server.pipeline().addLast(this);
         server.closeFuture().addListener(done -> {
-            // The handlers of gRPC and of JSON both put this off until their calls have ended.
+            // The gRPC and JSON handlers both delay this close until the connection's calls have ended.
             List.copyOf(connections).forEach(Channel::close);
             checkClosed(server);
         });
         return server;
     }
 
-    /** Waits until the port and all connections are closed. Returns false after the timeout. Any other thread. */
+    /**
+     * Waits until the port and all connections are closed, and returns false if the timeout expires first. May be
+     * called from any thread except the event loop.
+     */
     boolean awaitClosed(long timeoutMillis) throws InterruptedException {
         return closed.await(timeoutMillis, TimeUnit.MILLISECONDS);
     }
@@ -112,7 +121,10 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         return streams;
     }
 
-    /** The name in the verified certificate of a gRPC call's connection; empty if there is none. */
+    /**
+     * Returns the common name in the verified client certificate of a gRPC call's connection, or an empty string if
+     * there is none.
+     */
     String commonName(Attributes call) {
         return commonNames.isEmpty()
                 ? ""
@@ -160,7 +172,10 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         channel.closeFuture().addListener(closed -> commonNames.remove(ends));
     }
 
-    /** Keeps the bytes of a connection until it has the handlers for them. */
+    /**
+     * Buffers the first bytes of a connection until its protocol is detected and the handlers for that protocol are
+     * installed.
+     */
     private final class Detector extends ChannelInboundHandlerAdapter {
 
         private final ChannelHandlerContext server;
@@ -183,7 +198,11 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             }
         }
 
-        /** A gRPC client uses its other endpoints until this one has answered the preface. Probes must get through. */
+        /**
+         * Hands the connection over to gRPC or to the JSON gateway. A gRPC connection waits until the node has joined,
+         * because a gRPC client uses its other endpoints until this server has answered the preface. An HTTP/1.1
+         * connection does not wait, so that health probes are answered.
+         */
         private void handOverWhenJoined(ChannelHandlerContext context) {
             Channel channel = context.channel();
             if (!channel.isOpen()) {
@@ -213,7 +232,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             } else {
                 json.accept(channel);
             }
-            // Only now, because gRPC sets its own allocator.
+            // Install the counting allocator only after the handover, because gRPC sets its own allocator.
             buffers.add(channel);
             timer.cancel(false);
             context.fireChannelRead(received).fireChannelReadComplete();

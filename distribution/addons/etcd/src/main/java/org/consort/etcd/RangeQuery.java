@@ -13,7 +13,7 @@ import org.consort.etcd.proto.RangeResponse;
 import org.consort.etcd.proto.ResponseHeader;
 import org.consort.internal.ComputedList;
 
-/** A range request: which rows to fetch, and how to filter, sort and cut them. */
+/** A range request. It determines which rows to fetch, and how to filter, sort and limit them. */
 final class RangeQuery {
 
     private final RangeRequest request;
@@ -30,12 +30,12 @@ final class RangeQuery {
         return range;
     }
 
-    /** 0 for the current revision. */
+    /** Returns the revision to read at, or 0 for the current revision. */
     long revision() {
         return Math.max(0, request.getRevision());
     }
 
-    /** How many rows {@link #response} needs, in key order. */
+    /** Returns how many rows, taken in key order, must be fetched for {@link #response}. */
     int rowsToFetch() {
         if (request.getCountOnly()) {
             return 0;
@@ -59,7 +59,10 @@ final class RangeQuery {
                                 request.getKeysOnly() ? Rows.withoutValue(row).build() : Rows.keyValue(row))));
     }
 
-    /** Filters and sorts by index, because a long list computes its rows, and all of them may not fit into memory. */
+    /**
+     * Filters and sorts the rows. It works on their indexes, because a long list computes its rows on demand, and the
+     * rows may not all fit into memory at once.
+     */
     private List<Row> select(List<Row> rows) {
         IntStream passing = IntStream.range(0, rows.size()).filter(index -> passesFilters(rows.get(index)));
         if (isSorted()) {

@@ -11,9 +11,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Holds input back until the event loop has run its tasks. The loop reads all connections before it runs a task, and
- * only tasks free the memory of closed streams and connections. The {@link BufferLimit} no longer counts that memory,
- * so one pass could fill the heap with it. One instance serves all connections of a loop. Event loop.
+ * Delays the processing of input until the event loop has run its queued tasks. The loop reads from all connections
+ * before it runs any task, but only tasks free the memory of closed streams and connections. The {@link BufferLimit} no
+ * longer counts that memory, so it could fill the heap during a single read pass. One instance serves all connections
+ * of a loop. Runs on the event loop.
  */
 @ChannelHandler.Sharable
 final class ReadThrottle extends ChannelInboundHandlerAdapter {
@@ -24,18 +25,21 @@ final class ReadThrottle extends ChannelInboundHandlerAdapter {
 
     private record Input(ChannelHandlerContext context, ByteBuf bytes) {}
 
-    /** These buffers count towards the limit. */
+    /** The delayed input. These buffers count towards the buffer limit. */
     private final Deque<Input> waiting = new ArrayDeque<>();
 
     private long unfreedBytes;
     private boolean isScheduled;
 
-    /** Adds memory that the queued tasks will free. */
+    /**
+     * Records memory that is no longer counted by the buffer limit, but that will be freed only when the queued tasks
+     * run.
+     */
     void addUnfreed(long bytes) {
         unfreedBytes += bytes;
     }
 
-    /** Drops the waiting and the future input of a connection that is about to be closed. */
+    /** Discards the delayed input, and all future input, of a connection that is about to be closed. */
     void discard(Channel channel) {
         channel.attr(DISCARDS).set(true);
         waiting.removeIf(input -> {

@@ -12,8 +12,9 @@ import java.util.ListIterator;
 import java.util.Optional;
 
 /**
- * A message that may be too large to build. It consists of a head, and the items of one further field, which may be
- * computed while they are sent. One thread at a time.
+ * A response message that may be too large to build in memory. It consists of a head, which is the message without one
+ * of its fields, and the items of that field, which may be computed while they are sent. Must be used by one thread at
+ * a time.
  */
 final class Response<M extends Message> {
 
@@ -22,22 +23,26 @@ final class Response<M extends Message> {
     private final List<? extends Response<?>> items;
     private long size = -1;
 
-    /** Writes a response in some format. */
+    /** Writes a response in a wire format, such as protobuf or JSON. */
     interface Encoder {
 
         /**
-         * Writes what precedes the items of a part.
+         * Writes the beginning of a part, up to its items. A part is the whole response or one of its nested items.
          *
-         * @param parent empty for the whole response
-         * @param isFirst whether it is the first item of its parent
+         * @param parent the part that contains this part; empty for the whole response
+         * @param isFirst whether the part is the first item of its parent
          */
         void begin(Response<?> part, Optional<Response<?>> parent, boolean isFirst) throws IOException;
 
-        /** Writes what follows the items. */
+        /** Writes the end of a part, after its items. */
         default void end(Response<?> part, boolean isWhole) {}
     }
 
-    /** @param field the number of the field that has the items */
+    /**
+     * Creates a response from its head and its items.
+     *
+     * @param field the number of the protobuf field that holds the items
+     */
     Response(M head, int field, List<? extends Response<?>> items) {
         this.head = head;
         this.field = field;
@@ -60,7 +65,7 @@ final class Response<M extends Message> {
         return head.getDescriptorForType().findFieldByNumber(field);
     }
 
-    /** The size as protobuf, in bytes. The first call computes all items. */
+    /** Returns the size of the protobuf encoding, in bytes. The first invocation computes all items. */
     long size() {
         if (size < 0) {
             size = head.getSerializedSize();
@@ -78,8 +83,11 @@ final class Response<M extends Message> {
         return builtUpTo(Long.MAX_VALUE).head;
     }
 
-    /** The same response with everything in its head, unless the items are larger than this. */
-    @SuppressWarnings("unchecked") // A message's builder builds its own type.
+    /**
+     * Returns an equivalent response whose items are merged into its head, or this response unchanged if the items are
+     * larger than {@code maxBytes}.
+     */
+    @SuppressWarnings("unchecked") // The cast is safe, because a message's builder builds messages of the same type.
     Response<M> builtUpTo(long maxBytes) {
         if (!hasItems()) {
             return this;

@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Limits the rows that large responses refer to. A response shares them with the database, but keeps them in memory if
- * they are deleted before the client has read it. Requests that don't fit wait, and their connections take turns. Event
- * loop.
+ * Limits the memory of the rows that large responses refer to. A response shares its rows with the database, but keeps
+ * them in memory if they are deleted before the client has read the response. Requests that do not fit into the budget
+ * wait, and their connections are served round-robin. Runs on the event loop.
  *
- * <p>The budget has two halves, so that the read of one large value never waits for a huge range. A response that
- * exceeds a half is sent alone.
+ * <p>The budget has one half for smaller responses and one for larger responses, so that the read of one large value
+ * never waits for a huge range. A response that exceeds its half is sent while no other response uses that half.
  */
 final class ResponseBudget {
 
-    /** For a response whose size is not known in advance. It exceeds every budget. */
+    /** The size to reserve for a response whose size is not known in advance. It exceeds every budget. */
     static final long UNKNOWN_BYTES = 1L << 40;
 
     /** A connection is slow if it reads less than {@link #PROGRESS_BYTES} in this time. */
@@ -24,7 +24,10 @@ final class ResponseBudget {
 
     static final int PROGRESS_BYTES = 1 << 20;
 
-    /** How often the database's history may be replaced while a connection holds more than twice the budget. */
+    /**
+     * How many times the database's history may be completely replaced by newer writes while a connection holds more
+     * than twice the budget. After that, the connection is closed.
+     */
     static final int MAX_HISTORIES = 2;
 
     private final long halfBytes;
@@ -33,7 +36,10 @@ final class ResponseBudget {
     private final Half larger = new Half();
     private final ThrottledWarnings warnings = new ThrottledWarnings();
 
-    /** The history has been replaced when it begins after this revision. */
+    /**
+     * The revision at which the history was last found to be replaced. The history counts as replaced again once its
+     * oldest revision is later than this one.
+     */
     private long historyMark;
 
     private record Waiting(long bytes, Runnable then) {}
@@ -48,8 +54,9 @@ final class ResponseBudget {
     }
 
     /**
-     * Replaces what a call holds, if there is room. Otherwise returns false, and runs the task when the call holds the
-     * memory. The caller must keep no rows meanwhile.
+     * Reserves memory for a call in place of its previous reservation, and returns true if there is room. Otherwise
+     * returns false, and runs the task once the memory has been reserved. The caller must not keep any rows while it
+     * waits.
      */
     boolean holdOrWait(Call call, long bytes, Runnable then) {
         Half half = halfFor(bytes);
@@ -66,19 +73,19 @@ final class ResponseBudget {
         return holds;
     }
 
-    /** Counts a response that is in memory anyway. */
+    /** Reserves memory for a response that is already in memory, even if that exceeds the budget. */
     void hold(Call call, long bytes) {
         release(call);
         halfFor(bytes).hold(call, bytes);
     }
 
-    /** Frees the memory of a call, or its place in the queue. */
+    /** Releases the memory that is reserved for a call, or removes the call from the queue. */
     void release(Call call) {
         smaller.release(call);
         larger.release(call);
     }
 
-    /** Whether the call holds memory, or waits for it. */
+    /** Returns true if the call has reserved memory or is waiting for memory. */
     boolean contains(Call call) {
         return smaller.contains(call) || larger.contains(call);
     }
@@ -86,7 +93,8 @@ final class ResponseBudget {
     /**
      * Closes slow connections if their memory is needed. Called once a second.
      *
-     * @param isJoining whether the node may be receiving another state. A response keeps the old table in memory
+     * @param isJoining whether the node may be receiving a state transfer. The memory is then needed, because a
+     *     response keeps the old table in memory
      */
     void closeSlowReaders(boolean isJoining) {
         smaller.closeSlowReaders(isJoining);
@@ -94,8 +102,9 @@ final class ResponseBudget {
     }
 
     /**
-     * Closes connections whose huge responses the writes have overtaken. Otherwise the heap could have to hold two full
-     * stores. The history measures the writes, because its size is limited. Called once a second.
+     * Closes connections that read a huge response so slowly that writes may have replaced its rows. Otherwise the heap
+     * might have to hold two full copies of the store. Because the size of the history is limited, its turnover serves
+     * as a measure of how much has been written. Called once a second.
      */
     void closeOvertakenReaders(long oldestRevision, long revision) {
         if (oldestRevision <= historyMark) {
@@ -113,7 +122,7 @@ final class ResponseBudget {
         return bytes <= halfBytes / 4 ? smaller : larger;
     }
 
-    /** The calls of one connection in one half. */
+    /** The calls of one connection that hold or wait for memory in one half of the budget. */
     private final class Connection {
 
         private final Map<Call, Long> holders = new HashMap<>();
@@ -132,7 +141,10 @@ final class ResponseBudget {
             call.disconnect();
         }
 
-        /** A connection leaves room for others. */
+        /**
+         * Returns true if the connection may reserve more memory. Except for a single response, a connection may use
+         * only part of the budget, to leave room for other connections.
+         */
         boolean mayAdd(long bytes) {
             return holders.isEmpty() || heldBytes + bytes <= halfBytes / 2;
         }
@@ -154,7 +166,7 @@ final class ResponseBudget {
 
     private final class Half {
 
-        /** In the order of their turns. */
+        /** The connections that hold or wait for memory, in the order in which they will be served. */
         private final Map<SocketAddress, Connection> connections = new LinkedHashMap<>();
 
         private long heldBytes;

@@ -5,12 +5,12 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A method of the API.
+ * A method of etcd's API.
  *
- * @param name for gRPC, such as {@code etcdserverpb.KV/Put}
- * @param paths for JSON, after {@code /v3/}
- * @param prototype the empty request
- * @param streams whether it has several responses
+ * @param name the gRPC method name, such as {@code etcdserverpb.KV/Put}
+ * @param paths the URL paths for JSON, without the prefix {@code /v3/}
+ * @param prototype an empty request of the method's request type
+ * @param streams whether the method returns a stream of responses
  * @param handlers creates the handler of a call
  */
 record Route<Q extends Message>(

@@ -40,18 +40,21 @@ import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchRequest;
 
 /**
- * The methods of the API, and what all calls have in common: limits, timeouts, and the require-leader option. Event
- * loop.
+ * Defines the methods of etcd's API, and applies the rules that are common to all calls: limits, timeouts, and the
+ * require-leader option. Runs on the event loop.
  */
 final class Routes {
 
-    /** The defaults of etcd. */
+    /** The maximum size of a request. This limit and the timeout below are etcd's defaults. */
     static final int REQUEST_BYTES = 3 << 19;
 
     static final Duration TIMEOUT = Duration.ofSeconds(7);
 
     static final int MAX_CALLS = 1 << 16;
-    /** Calls without permissions, logins among them, have their own limits, which are this many times smaller. */
+    /**
+     * Calls without permissions, including logins, have separate limits, which are the normal limits divided by this
+     * number.
+     */
     private static final int ANONYMOUS_FRACTION = 16;
 
     private static final String MEMBERSHIP =
@@ -80,7 +83,7 @@ final class Routes {
                 MAX_CALLS / ANONYMOUS_FRACTION,
                 bytes / ANONYMOUS_FRACTION,
                 this::refusal);
-        // The chunks of responses count as buffers too.
+        // Use only part of the buffer limit, because the chunks of responses also count towards that limit.
         this.responses = new ResponseBudget(Math.min(settings.limits().bufferBytes() / 3 * 2, shareOfHeap(4)));
         addKv(new KvService(store, settings.limits().operations(), threads.readers(), responses));
         AtomicInteger watches = new AtomicInteger();
@@ -98,7 +101,7 @@ final class Routes {
         addRoles(auth);
     }
 
-    /** See {@code docs/operations/memory-budget.md}. */
+    /** Returns the given number of 64ths of the maximum heap size. See {@code docs/operations/memory-budget.md}. */
     private static long shareOfHeap(int sixtyFourths) {
         return Runtime.getRuntime().maxMemory() / 64 * sixtyFourths;
     }
@@ -111,13 +114,13 @@ final class Routes {
         return all;
     }
 
-    /** Begins a call. Throws etcd's error if the call is refused. */
+    /** Begins a call. Throws an etcd error if the call is rejected. */
     <Q extends Message> AdmittedCall<Q> start(Route<Q> route, Call call) {
         EtcdError.STOPPED.throwIf(store.hasLeft() || (isDraining && route.streams()));
         EtcdError.NO_LEADER.throwIf(call.requiresLeader() && hasNoLeader());
         boolean lacksPermissions = store.lacksPermissions(call.credentials());
         if (lacksPermissions) {
-            // Otherwise anyone could keep all others from logging in.
+            // Otherwise one client could use up the limit and prevent all other clients from logging in.
             anonymousLimit.makeRoomFor(call);
         }
         CallLimit.Entry entry = (lacksPermissions ? anonymousLimit : limit).admit(call);
@@ -134,25 +137,29 @@ final class Routes {
     }
 
     /**
-     * Whether the connection from this address has a call in progress that is not under the limits for clients without
-     * permissions.
+     * Returns true if the connection from this address has a call in progress that was admitted with permissions,
+     * rather than under the limits for anonymous clients.
      */
     boolean hasPermittedCall(SocketAddress peer) {
         return limit.hasCalls(peer);
     }
 
-    /** A client logs in again only if it is told that its token is invalid. */
+    /**
+     * Returns the error for a client without permissions that exceeds a limit. An invalid token is reported as such,
+     * because only that error makes the client log in again.
+     */
     private EtcdError refusal(Credentials client) {
         return store.localUsers().isInvalid(client) ? EtcdError.INVALID_TOKEN : EtcdError.TOO_MANY_REQUESTS;
     }
 
     /**
-     * Only a stream, a large response, or a call that waits for a lock, may last. Its client must have logged in, if
-     * that is required.
+     * Checks a call that has reached the request timeout. Only a stream, a large response, or a call that waits for a
+     * lock may continue. A stream or a waiting call continues only if its client is authenticated, where authentication
+     * is required.
      */
     private void checkLongCall(Call call) {
         if (!call.isWaiting()) {
-            // No second check of the login: after "invalid auth token", a client repeats its write.
+            // Do not check the login again here, because a client retries its write after "invalid auth token".
             EtcdError.TIMEOUT.throwIf(!responses.contains(call));
             return;
         }
@@ -160,8 +167,9 @@ final class Routes {
     }
 
     /**
-     * Ends the waiting calls that require a leader, if this node has none. A write must not get this error, which says
-     * that it was not executed. Called once a second. A change of the stack blocks the group for less.
+     * If this node has had no leader for two checks in a row, ends the waiting calls that require a leader. Writes are
+     * not ended, because the "no leader" error implies that the request was not executed. Called once a second; a stack
+     * change blocks the group for less than that.
      */
     void checkLeader() {
         checksWithoutLeader = hasLeader() ? 0 : checksWithoutLeader + 1;
@@ -171,7 +179,10 @@ final class Routes {
         }
     }
 
-    /** Called once a second. */
+    /**
+     * Closes the connections that read large responses too slowly, and wakes a watch that waits for memory. Called once
+     * a second.
+     */
     void closeSlowReaders() {
         responses.closeOvertakenReaders(
                 store.database().oldestRevision(), store.database().revision());
@@ -180,15 +191,15 @@ final class Routes {
     }
 
     /**
-     * Ends the calls that would not end by themselves. Other requests are still served, because clients don't repeat a
-     * write that is refused.
+     * Prepares for shutdown by ending the streams and waiting calls, which would not end by themselves. Other requests
+     * are still served, because clients do not retry a rejected write.
      */
     void drain() {
         isDraining = true;
         calls().filter(Call::isWaiting).forEach(call -> call.close(EtcdError.STOPPED.status()));
     }
 
-    /** Ends all calls with the error that leaves their outcome open. */
+    /** Ends all calls with a timeout error, which tells the clients that the outcome is unknown. */
     void timeOutAll() {
         calls().forEach(call -> call.close(EtcdError.TIMEOUT.status()));
     }
@@ -340,7 +351,10 @@ final class Routes {
         });
     }
 
-    /** Like {@link #unary}, for a request with a value. It stays in memory until the group has answered. */
+    /**
+     * Like {@link #unary}, for a request that writes a value. The request counts against the memory limit until the
+     * group has answered, because it stays in memory until then.
+     */
     private <Q extends Message> void write(String names, Q prototype, Unary<Q> method) {
         single(
                 names,
@@ -354,7 +368,7 @@ final class Routes {
         call.close(Status.OK);
     }
 
-    /** Adds a method that has one request, and ends its call itself. */
+    /** Adds a method that takes a single request and is itself responsible for ending the call. */
     private <Q extends Message> void single(String names, Q prototype, BiConsumer<Call, Q> method) {
         add(names, prototype, false, call -> request -> {
             EtcdError.REQUEST_TOO_LARGE.throwIf(request.getSerializedSize() > REQUEST_BYTES);
@@ -362,7 +376,11 @@ final class Routes {
         });
     }
 
-    /** @param names the name for gRPC, and the paths for JSON, separated by spaces */
+    /**
+     * Adds a method to the list of routes.
+     *
+     * @param names the gRPC method name, followed by the JSON paths, separated by spaces
+     */
     private <Q extends Message> void add(
             String names, Q prototype, boolean streams, Function<Call, Call.Handler<Q>> handlers) {
         List<String> words = List.of(names.split(" "));

@@ -10,7 +10,7 @@ import org.consort.etcd.proto.KeyValue;
 /** Converts between the keys and rows of the database and those of etcd. */
 final class Rows {
 
-    /** Contains only the empty key, which no row has. */
+    /** A range that matches no row. It contains only the empty key, which no row can have. */
     static final KeyRange NONE = KeyRange.only(Key.FIRST);
 
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
@@ -24,12 +24,15 @@ final class Rows {
         return Key.of(bytes.toByteArray());
     }
 
-    /** The range of a request, whose key must not be empty. */
+    /** Converts the key and range end of a request to a range. The key must not be empty. */
     static KeyRange range(ByteString key, ByteString end) {
         return range(end.isEmpty() ? key(key) : bound(key), end);
     }
 
-    /** Without an end, the range has one key. If the end is a zero byte, the range has no end. */
+    /**
+     * Converts a first key and an etcd range end to a range. If {@code end} is empty, the range contains only the first
+     * key. If {@code end} is a single zero byte, the range has no upper bound.
+     */
     static KeyRange range(Key from, ByteString end) {
         if (end.isEmpty()) {
             return KeyRange.only(from);
@@ -41,7 +44,10 @@ final class Rows {
         return to.compareTo(from) > 0 ? KeyRange.of(from, to) : NONE;
     }
 
-    /** A bound may be longer than any key: a client appends a zero byte to the last key to get the next page. */
+    /**
+     * Converts a range bound to a key. A bound may exceed the maximum key length, because a client appends a zero byte
+     * to the last key to request the next page.
+     */
     private static Key bound(ByteString bytes) {
         if (bytes.size() > Key.LIMIT) {
             Key before = key(bytes.substring(0, Key.LIMIT));
@@ -52,7 +58,7 @@ final class Rows {
         return key(bytes);
     }
 
-    /** About the memory that a row takes in the database. */
+    /** Returns the approximate memory that a row takes in the database. */
     static long heapBytes(Row row) {
         return ROW_BYTES + row.key().length() + row.value().remaining();
     }
@@ -70,7 +76,7 @@ final class Rows {
                 .setLease(row.lease());
     }
 
-    /** Shares the value with the row, which never changes. */
+    /** Converts a row to etcd's message. The value is not copied, because rows are immutable. */
     static KeyValue keyValue(Row row) {
         return withoutValue(row)
                 .setValue(UnsafeByteOperations.unsafeWrap(row.value()))

@@ -22,7 +22,7 @@ final class SnapshotStream extends OutputStream {
     private final Call call;
     private final Store store;
 
-    /** Gets a permit for each response that is sent, and one when the call ends. */
+    /** Receives one permit for each response that is sent, and one when the call ends. */
     private final Semaphore sent = new Semaphore(0);
 
     private volatile boolean isEnded;
@@ -36,7 +36,7 @@ final class SnapshotStream extends OutputStream {
         });
     }
 
-    /** Implements {@code Maintenance/Snapshot}. Event loop. */
+    /** Implements {@code Maintenance/Snapshot}. Must be called on the event loop. */
     static void send(Call call, Store store) {
         call.await(store.currentUsers(), users -> {
             Access access = users.access(call.credentials());
@@ -52,7 +52,10 @@ final class SnapshotStream extends OutputStream {
         });
     }
 
-    /** etcd's root has rights only to the table that is served. */
+    /**
+     * Backs up only the served table, with its users and member URLs, because etcd's root user has no rights to other
+     * tables.
+     */
     private static CompletableFuture<Receipt> backUpOwnTable(Store store, OutputStream out) {
         checkNoOtherTable(store);
         return store.group()
@@ -60,7 +63,10 @@ final class SnapshotStream extends OutputStream {
                 .backup(out, "database", Set.of(store.table(), Store.AUTH + "/" + store.table(), Store.MEMBERS));
     }
 
-    /** A restore would lose them. */
+    /**
+     * Rejects the backup if the group has data that does not belong to the served table, because restoring the backup
+     * would lose that data.
+     */
     private static void checkNoOtherTable(Store store) {
         List<String> own = List.of(store.table(), Store.AUTH, Store.MEMBERS);
         boolean hasOtherRows = store.database().tables().entrySet().stream()
@@ -84,7 +90,8 @@ final class SnapshotStream extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int offset, int length) throws IOException {
-        // The state was captured after the first check. Authentication may have been enabled in between.
+        // Check the permission again, because authentication may have been enabled between the first check and the
+        // capture of the state.
         store.localUsers().access(call.credentials()).checkRoot();
         SnapshotResponse response = SnapshotResponse.newBuilder()
                 .setBlob(ByteString.copyFrom(bytes, offset, length))

@@ -36,8 +36,9 @@ import org.consort.internal.TokenFile;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads and writes the table on behalf of clients. It checks their permissions at the revision that they read or write,
- * so a revoked permission never lets a later request pass, even at a member that lags. Thread-safe.
+ * Reads and writes the table on behalf of clients. It checks a client's permissions at the revision that the client
+ * reads or writes, so no request succeeds with a permission that was revoked earlier, even at a member that lags
+ * behind. Thread-safe.
  */
 final class Store {
 
@@ -61,7 +62,11 @@ final class Store {
     private final long memberId;
     private volatile Users cached;
 
-    /** @param stackChosen writes wait until this is complete */
+    /**
+     * Creates the store for the table that the settings name.
+     *
+     * @param stackChosen a future that completes when the group's stack has been chosen; writes wait for it
+     */
     Store(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) {
         this.group = group;
         this.stackChosen = stackChosen;
@@ -91,17 +96,17 @@ final class Store {
         return table;
     }
 
-    /** The key of its row in {@link #AUTH}. */
+    /** Returns the key of the served table's row in {@link #AUTH}. */
     Key authKey() {
         return authKey;
     }
 
-    /** A positive number that depends only on the node's name. */
+    /** Returns the etcd member ID of a node, which is a positive number that depends only on the node's name. */
     static long memberId(String name) {
         return UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits() >>> 1;
     }
 
-    /** The last view. Throws etcd's error if this node has not joined yet. */
+    /** Returns the latest view. Throws an etcd error if this node has not joined yet. */
     View view() {
         try {
             return group.view();
@@ -111,20 +116,22 @@ final class Store {
     }
 
     /**
-     * Whether the replica is unfit for local reads. A member that recovers from its log goes back to its last snapshot.
+     * Returns true while the replica must not serve local reads, because the node is joining or a new store awaits its
+     * first majority. For example, a member that recovers from its log is temporarily reset to its last snapshot.
      */
     boolean isJoining() {
         return group.state() == Group.State.JOINING || awaitsFirstMajority();
     }
 
-    /** Whether this node is out of the group permanently, so that its replica no longer changes. */
+    /** Returns true if this node has left the group permanently, so that its replica no longer changes. */
     boolean hasLeft() {
         return group.state() == Group.State.LEFT;
     }
 
     /**
-     * Whether the store is new, and most of the static members are missing. They may have the real store: a node that
-     * was told to bootstrap a group does so without them.
+     * Returns true if the store is new and the view does not contain a majority of the static members. The missing
+     * members may hold the real store, because a node that is configured to bootstrap a group does so without waiting
+     * for them.
      */
     boolean awaitsFirstMajority() {
 
@@ -141,7 +148,10 @@ final class Store {
                 && !database.tables().containsKey(MEMBERS);
     }
 
-    /** Runs a task now, or when this node has joined, unless the call ends first. Event loop. */
+    /**
+     * Runs a task immediately if this node has joined, and otherwise as soon as it has, unless the call ends first.
+     * Must be called on the event loop.
+     */
     void whenJoined(Call call, Runnable task) {
         if (isJoining()) {
             call.loop().schedule(() -> call.run(() -> whenJoined(call, task)), JOIN_POLL_MILLIS, TimeUnit.MILLISECONDS);
@@ -151,10 +161,10 @@ final class Store {
     }
 
     /**
-     * Makes a request, and repeats it while it is refused because this node rejoins. That happens to requests that were
-     * waiting when the node learned of its exclusion.
+     * Makes a request, and retries it until the timeout for as long as it is refused because this node is rejoining.
+     * Requests are refused in that way if they were pending when the node detected its exclusion.
      *
-     * @param request exactly one request to the group, so that a refusal proves that nothing was executed
+     * @param request must make exactly one request to the group, so that a refusal proves that nothing was executed
      */
     private <T> CompletableFuture<T> asMember(Supplier<CompletableFuture<T>> request) {
         return asMember(request, System.nanoTime() + Routes.TIMEOUT.toNanos());
@@ -170,7 +180,10 @@ final class Store {
                         : failedFuture(failure));
     }
 
-    /** The cluster ID changes with the timeline, because revisions may then be reused. */
+    /**
+     * Returns a response header for the given revision. The cluster ID is the group's timeline, because revision
+     * numbers may be reused after the timeline changes.
+     */
     ResponseHeader header(long revision) {
         View view = view();
         return ResponseHeader.newBuilder()
@@ -190,8 +203,9 @@ final class Store {
     }
 
     /**
-     * The oldest revision that clients may read or watch from; 0 if nothing was compacted. In etcd, a watch can begin
-     * at the compacted revision. So this is one more than the database's oldest revision, whose own events are gone.
+     * Returns the oldest revision that clients may read or watch from, or 0 if nothing has been compacted. In etcd, a
+     * watch can begin at the compacted revision. The database no longer has the events of its oldest revision, so the
+     * result is that revision plus one.
      */
     long compactRevision() {
         long oldest = database.oldestRevision();
@@ -209,14 +223,14 @@ final class Store {
         return known;
     }
 
-    /** The users in this member's replica, which may lag. */
+    /** Returns the users from this member's replica, which may be stale. */
     Users localUsers() {
         return users(database.get(AUTH, authKey));
     }
 
     /**
-     * Whether the credentials are invalid, or allow no key; false while this node joins. The replica may lag, so this
-     * only chooses a limit.
+     * Returns true if the credentials are invalid or give access to no key. Always returns false while this node is
+     * joining. The replica may be stale, so the result is used only to choose which limits apply.
      */
     boolean lacksPermissions(Credentials credentials) {
         if (group.state() == Group.State.JOINING) {
@@ -230,12 +244,12 @@ final class Store {
         }
     }
 
-    /** Whether these rights come from an operator's token in Consort's token file. */
+    /** Returns true if the permissions come from an operator's token in Consort's token file. */
     boolean isOperator(Access access) {
         return tokenFile.isPresent() && access.isRoot() && access.user().isEmpty();
     }
 
-    /** Checks that the client has a token of Consort's token file, with any role, if there is such a file. */
+    /** If a token file is configured, checks that the client has presented one of its tokens, with any role. */
     void checkTokenOfFile(Credentials credentials) {
         EtcdError.INVALID_TOKEN.throwIf(tokenFile
                 .filter(file -> file.client(credentials.token()).isEmpty())
@@ -248,7 +262,8 @@ final class Store {
     }
 
     /**
-     * Checks a client against this member's replica. Before it refuses one, it makes sure that the replica is current.
+     * Checks a client's permissions against this member's replica. If the check fails, it is repeated with a
+     * linearizable read, so that a stale replica does not reject the client.
      */
     CompletableFuture<Users> authorize(Credentials credentials, Consumer<Access> check) {
         UnaryOperator<Users> checked = users -> {
@@ -262,7 +277,10 @@ final class Store {
         }
     }
 
-    /** Checks that the client may write all keys of a lease, which it can delete by revoking the lease. */
+    /**
+     * Checks that the client may write all keys that are attached to a lease, because revoking the lease deletes those
+     * keys.
+     */
     CompletableFuture<?> authorizeLease(Credentials credentials, long id) {
         return currentUsers().thenCompose(users -> {
             Access access = users.access(credentials);
@@ -282,17 +300,22 @@ final class Store {
     /**
      * A read by a client.
      *
-     * @param revision 0 for the current one
-     * @param limit the number of rows to return; all are counted
+     * @param revision the revision to read at, or 0 for the current revision
+     * @param limit the maximum number of rows to return; the count still includes all rows in the range
      */
     record Read(KeyRange range, long revision, int limit, boolean isLinearizable) {}
 
-    /** @param revision the current one, even if an earlier one was read */
+    /**
+     * The result of a read.
+     *
+     * @param revision the current revision, even if the rows were read at an earlier revision
+     */
     record Found(RangeResult range, long revision) {}
 
     /**
-     * Reads on the executor, because that takes time in proportion to the range. One task reads and converts the rows,
-     * so they never wait in a queue. It does neither if the result was cancelled.
+     * Reads a range and converts it to a response. This runs on the executor, because it takes time in proportion to
+     * the size of the range. A single task does both steps, so the rows never wait in a queue. The task does nothing if
+     * the returned future has been cancelled.
      */
     <T> CompletableFuture<T> read(Credentials credentials, Read read, Executor executor, Function<Found, T> response) {
         CompletableFuture<DatabaseSnapshot> opened =
@@ -333,7 +356,7 @@ final class Store {
         }
     }
 
-    /** A table that does not exist yet counts as empty. */
+    /** Reads a range of a table, and treats a table that does not exist yet as empty. */
     private RangeResult scan(DatabaseSnapshot snapshot, String table, KeyRange range, int limit) {
         try {
             List<Row> rows = limit == 0 ? List.of() : snapshot.scan(table, range, limit);
@@ -356,7 +379,7 @@ final class Store {
         return write(credentials, plan, database::submitShared).thenApply(response);
     }
 
-    /** The same for a plan with large ranges. It makes the response on the executor. */
+    /** Like {@code write}, for a plan with large ranges. The response is built on the executor. */
     <T> CompletableFuture<T> writeLarge(
             Credentials credentials, Function<TxnPlan, Function<TxnPlan.Results, T>> planner, Executor executor) {
         TxnPlan plan = new TxnPlan(table);
@@ -371,14 +394,15 @@ final class Store {
                 .thenCompose(users -> withTables(() -> submit.apply(ifUsersAreUnchanged(users, plan))))
                 .thenCompose(commit -> {
                     TxnPlan.Results results = new TxnPlan.Results(header(commit.databaseRevision()), commit);
-                    // This member has applied the entry, so its replica now has the changed users.
+                    // If the users changed concurrently, retry. This member has applied the entry, so its replica now
+                    // has the changed users.
                     return results.branches().next() ? completedFuture(results) : write(credentials, plan, submit);
                 });
     }
 
     /**
-     * Otherwise a client could keep the owner of a lease from revoking it, by attaching a key that the owner may not
-     * write.
+     * Checks that the client may write all keys of each lease that the plan attaches keys to. Otherwise a client could
+     * prevent the owner of a lease from revoking it, by attaching a key that the owner may not write.
      */
     private CompletableFuture<Users> authorizeLeases(Credentials credentials, Users users, TxnPlan plan) {
         if (plan.leases().isEmpty() || users.access(credentials).isRoot()) {
@@ -397,8 +421,8 @@ final class Store {
     }
 
     /**
-     * Makes exactly one request to the group. If a table is missing, it creates the tables, and makes the request
-     * again.
+     * Runs the supplier, which must make exactly one request to the group. If the request fails because a table is
+     * missing, creates the tables and retries the request.
      */
     <T> CompletableFuture<T> withTables(Supplier<CompletableFuture<T>> request) {
         if (awaitsFirstMajority()) {

@@ -17,19 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the memory of open HTTP/2 streams towards the {@link BufferLimit}. The limit on calls is not enough: a stream
- * stays on the heap after its call has ended, until the client has read the response and closed its side. Event loop.
+ * stays on the heap after its call has ended, until the client has read the response and closed its side of the stream.
+ * Runs on the event loop.
  */
 final class StreamCounter {
 
-    /** The objects of a stream with an unread response, without the values of its headers. */
+    /** The estimated memory of a stream that has an unread response, excluding the values of its headers. */
     static final int STREAM_BYTES = 2560;
 
-    /** The objects in which gRPC keeps a DATA frame. */
+    /** The estimated memory of the objects in which gRPC keeps one DATA frame. */
     private static final int FRAME_BYTES = 96;
 
     /**
-     * gRPC copies smaller frames into arrays of its own. Larger ones stay in the connection's buffers, which are
-     * counted already.
+     * gRPC copies frames below this size into its own arrays. Larger frames stay in the connection's buffers, which are
+     * already counted.
      */
     private static final int SMALL_FRAME_BYTES = 1024;
 
@@ -37,11 +38,14 @@ final class StreamCounter {
 
     private @Nullable Usage starting;
 
-    /** Call this after gRPC has got the connection, and before it gets any bytes. */
+    /**
+     * Starts counting the streams of a connection. Must be called after the connection is handed to gRPC, and before
+     * gRPC receives any bytes from it.
+     */
     void add(Channel channel) {
         Http2ConnectionHandler grpc = channel.pipeline().get(Http2ConnectionHandler.class);
         if (grpc == null) {
-            // The connection has been closed, or gRPC has refused it because the server is stopping.
+            // The connection has been closed, or gRPC has rejected it because the server is stopping.
             channel.close();
             return;
         }
@@ -59,13 +63,14 @@ final class StreamCounter {
     }
 
     /**
-     * The stream of the call that is starting. With a direct executor, gRPC starts a call while it reads the headers.
+     * Returns the stream of the call that gRPC is currently starting. This works because, with a direct executor, gRPC
+     * starts a call while it reads the stream's headers.
      */
     Usage starting() {
         return Objects.requireNonNull(starting, "gRPC is not reading headers");
     }
 
-    /** One stream, and its memory. */
+    /** Tracks the memory of one stream. */
     static final class Usage {
 
         private final Channel channel;
@@ -76,7 +81,7 @@ final class StreamCounter {
         /** Bytes that the client has sent and that are not yet delivered to the call. */
         private long undeliveredBytes;
 
-        /** The memory of the frames that contain it. */
+        /** The memory of the frames that contain the undelivered bytes. */
         private long frameBytes;
 
         private Usage(ChannelHandlerContext context, int id, Http2Headers headers) {
@@ -96,7 +101,10 @@ final class StreamCounter {
             return channel;
         }
 
-        /** Writes part of a message past gRPC, which can send only whole ones. HTTP/2's flow control still applies. */
+        /**
+         * Writes part of a message directly to the HTTP/2 stream, bypassing gRPC, which can send only whole messages.
+         * HTTP/2's flow control still applies.
+         */
         ChannelFuture write(ByteBuf data) {
             ChannelFuture written = ((Http2ConnectionHandler) context.handler())
                     .encoder()
@@ -105,7 +113,9 @@ final class StreamCounter {
             return written;
         }
 
-        /** The call has got a message. Releases that message's share of the frames. */
+        /**
+         * Records that a message was delivered to the call, and releases that message's share of the frames' memory.
+         */
         void delivered(int messageBytes) {
             long left = undeliveredBytes - MESSAGE_PREFIX_BYTES - messageBytes;
             setFrameBytes(left > 0 ? frameBytes * left / undeliveredBytes : 0);

@@ -12,22 +12,26 @@ import java.util.concurrent.TimeUnit;
 /**
  * The threads of a server.
  *
- * @param loops has the one event loop
- * @param readers for reads of ranges, which may be large
- * @param hasher for passwords; it refuses work if too much is waiting
+ * @param loops the group that contains the single event loop
+ * @param readers the pool that reads ranges, which may be large
+ * @param hasher the thread that hashes passwords; it rejects tasks when its queue is full
  */
 record Threads(EventLoopGroup loops, ExecutorService readers, ThreadPoolExecutor hasher) {
 
     private static final int WAITING_PASSWORDS = 64;
 
-    /** Each takes up to 30 bytes for each row that it sorts. */
+    /**
+     * The maximum number of reader threads. It is limited because each thread needs up to 30 bytes for each row that it
+     * sorts.
+     */
     private static final int MAX_READERS = 4;
 
     static Threads start() {
         int cores = Math.min(MAX_READERS, Runtime.getRuntime().availableProcessors());
         return new Threads(
                 PortSharing.newEventLoop(),
-                // A read holds a snapshot, so it must run even after the shutdown.
+                // A read task must close its snapshot, so a task that is rejected after the shutdown runs on the
+                // caller's thread.
                 new ThreadPoolExecutor(
                         cores,
                         cores,
@@ -49,7 +53,7 @@ record Threads(EventLoopGroup loops, ExecutorService readers, ThreadPoolExecutor
         return loops.next();
     }
 
-    /** Closes all connections, and waits for that. */
+    /** Stops the threads, which closes all connections, and waits for the event loop to terminate. */
     void stop() {
         readers.shutdown();
         hasher.shutdownNow();

@@ -4,7 +4,7 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs at most one warning a minute, so that clients can't fill the log. Event loop. */
+/** Logs at most one warning per minute, so that clients cannot flood the log. Runs on the event loop. */
 final class ThrottledWarnings {
 
     private static final Logger LOG = LoggerFactory.getLogger(ThrottledWarnings.class);
@@ -12,7 +12,11 @@ final class ThrottledWarnings {
 
     private long nextNanos = System.nanoTime();
 
-    /** @param format as for SLF4J */
+    /**
+     * Logs a warning, unless another warning was logged within the last minute.
+     *
+     * @param format an SLF4J format string
+     */
     void warn(String format, Object... arguments) {
         if (System.nanoTime() - nextNanos >= 0) {
             nextNanos = System.nanoTime() + INTERVAL_NANOS;

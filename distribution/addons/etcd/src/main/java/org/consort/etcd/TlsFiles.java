@@ -30,14 +30,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server's certificate, key and authorities. It compares the contents of the files, because their times need not
- * change when a symbolic link is swapped, as in Kubernetes. Thread-safe.
+ * Loads and reloads the server's certificate, private key and certificate authorities. It detects changes by comparing
+ * the contents of the files, because their modification times need not change when a symbolic link is swapped, as
+ * Kubernetes does. Thread-safe.
  */
 final class TlsFiles {
 
     private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
 
-    /** By the type of the key. */
+    /** The signature algorithm for each supported type of key. */
     private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
 
     private final Path certificate;
@@ -46,14 +47,18 @@ final class TlsFiles {
     private final AtomicBoolean isReloading = new AtomicBoolean();
     private volatile Loaded loaded;
 
-    /** Why the files can't be used; empty if they can. */
+    /** The reason why the changed files cannot be used; empty if there is no problem. */
     private volatile String error = "";
 
     private record Contents(ByteString chain, String key, Optional<ByteString> authorities) {}
 
     private record Loaded(Contents contents, X509Certificate certificate, SslContext context) {}
 
-    /** @throws IllegalArgumentException if the files can't be used */
+    /**
+     * Loads the files.
+     *
+     * @throws IllegalArgumentException if the files cannot be used
+     */
     TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
         this.certificate = certificate;
         this.key = key;
@@ -65,25 +70,25 @@ final class TlsFiles {
         }
     }
 
-    /** The handler for a new connection. */
+    /** Returns a TLS handler for a new connection. */
     SslHandler newHandler(ByteBufAllocator allocator) {
         return loaded.context().newHandler(allocator);
     }
 
-    /** When the certificate in use expires. */
-    @SuppressWarnings("JavaUtilDate") // A certificate has no other form of it.
+    /** Returns the expiry time of the certificate in use. */
+    @SuppressWarnings("JavaUtilDate") // X509Certificate provides its expiry time only as a java.util.Date.
     Instant expiry() {
         return loaded.certificate().getNotAfter().toInstant();
     }
 
-    /** Whether the files have changed, but can't be used. */
+    /** Returns true if the files have changed and the new contents cannot be used. */
     boolean hasError() {
         return !error.isEmpty();
     }
 
     /**
-     * Reads the files again, unless that is in progress. If they can't be used, it logs why, and keeps the previous
-     * ones.
+     * Reloads the files on the executor, unless a reload is already in progress. If the new files cannot be used, logs
+     * the reason and keeps the previous certificate and key.
      */
     void reload(Executor executor) {
         if (!isReloading.getAndSet(true)) {
@@ -143,7 +148,8 @@ final class TlsFiles {
                 ByteString.copyFromUtf8(contents.key()).newInput());
         contents.authorities()
                 .ifPresent(pem -> builder.trustManager(pem.newInput()).clientAuth(ClientAuth.REQUIRE));
-        // gRPC offers only HTTP/2. A client that offers both, such as curl, wants JSON.
+        // Prefer HTTP/1.1. A gRPC client offers only HTTP/2, so a client that offers both protocols, such as curl,
+        // wants JSON.
         return builder.applicationProtocolConfig(new ApplicationProtocolConfig(
                         ApplicationProtocolConfig.Protocol.ALPN,
                         ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
@@ -153,7 +159,10 @@ final class TlsFiles {
                 .build();
     }
 
-    /** With the key of another certificate, the port would open, but every handshake would fail. */
+    /**
+     * Checks that the private key belongs to the certificate. With a mismatched key, the port would open, but every
+     * handshake would fail.
+     */
     private static void checkPair(PublicKey certified, String pem) throws GeneralSecurityException {
         String type = certified.getAlgorithm();
         if (!SIGNATURES.containsKey(type)) {

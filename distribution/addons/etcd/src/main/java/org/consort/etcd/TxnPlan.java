@@ -31,8 +31,8 @@ import org.consort.etcd.proto.TxnResponse;
 import org.consort.internal.ComputedList;
 
 /**
- * Checks the operations of a request, and translates them into steps of the database. Each method returns the reverse
- * translation.
+ * Validates the operations of an etcd request, and translates them into the steps of a database transaction. Each
+ * translating method returns a function that converts the results of those steps into the etcd response.
  */
 final class TxnPlan {
 
@@ -43,7 +43,10 @@ final class TxnPlan {
     private final Set<Key> puts = new HashSet<>();
     private final Set<Long> leases = new HashSet<>();
 
-    /** The results of the steps that ran. Responses take theirs in the order of the steps. */
+    /**
+     * The results of the steps that were executed. Each response consumes its results from the iterators, in the order
+     * of the steps.
+     */
     record Results(
             ResponseHeader header,
             Iterator<Optional<Row>> rows,
@@ -67,12 +70,12 @@ final class TxnPlan {
         return steps;
     }
 
-    /** The leases to which it may attach keys. */
+    /** Returns the leases to which the plan may attach keys. */
     Set<Long> leases() {
         return leases;
     }
 
-    /** Checks the permissions for all operations, whether they will run or not. */
+    /** Checks the client's permissions for all operations, including those in branches that will not be executed. */
     void authorize(Access access) {
         if (access.isRoot()) {
             return;
@@ -141,7 +144,12 @@ final class TxnPlan {
         return results -> query.response(results.ranges().next(), results.header());
     }
 
-    /** @param limit for the length of each list; what a transaction uses of it is not available to nested ones */
+    /**
+     * Translates an etcd transaction into a branch step.
+     *
+     * @param limit the maximum length of each list of comparisons or operations. For nested transactions, the limit is
+     *     reduced by the length of this transaction's longest list
+     */
     Function<Results, Response<TxnResponse>> txn(TxnRequest request, int limit) {
         int left = limit
                 - Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
@@ -172,7 +180,7 @@ final class TxnPlan {
     }
 
     private Function<Results, Response<ResponseOp>> operation(RequestOp op, int limit) {
-        // A response has the same field number as its request.
+        // The response of an operation has the same protobuf field number as its request.
         int field = op.getRequestCase().getNumber();
         Function<Response<?>, Response<ResponseOp>> wrap =
                 inner -> new Response<>(ResponseOp.getDefaultInstance(), field, List.of(inner));
@@ -206,7 +214,7 @@ final class TxnPlan {
         };
     }
 
-    // etcd does not let a request put a key twice, or put and delete it.
+    // etcd rejects a request that puts a key twice, or that both puts and deletes a key.
 
     private void addPut(Key key) {
         checkPut(key);
@@ -229,7 +237,10 @@ final class TxnPlan {
         EtcdError.DUPLICATE_KEY.throwIf(puts.stream().anyMatch(range::contains));
     }
 
-    /** Only one of the two runs, so they may overlap each other. */
+    /**
+     * Adds the operations of a transaction's two branches to this plan. Only one branch is executed, so both may write
+     * the same keys.
+     */
     private void addAlternatives(TxnPlan then, TxnPlan otherwise) {
         for (TxnPlan part : List.of(then, otherwise)) {
             part.puts.forEach(this::checkPut);
@@ -241,7 +252,7 @@ final class TxnPlan {
             reads.addAll(part.reads);
             leases.addAll(part.leases);
         }
-        // Nesting can multiply the operations. This keeps the checks above cheap.
+        // Nesting can multiply the number of operations. This limit keeps the duplicate checks above cheap.
         EtcdError.TOO_MANY_OPERATIONS.throwIf(puts.size() + deletes.size() + reads.size() > Transaction.MAX_STEPS);
     }
 }

@@ -43,11 +43,16 @@ final class Users {
     private final Map<String, Access> accessByUser = new ConcurrentHashMap<>();
 
     /**
-     * A quick digest of each user's password, once it has matched. Every change of the users or roles discards these.
+     * A fast hash of each user's password, cached after the password has been verified. Any change to the users or
+     * roles discards this cache.
      */
     private final Map<String, byte[]> verified = new ConcurrentHashMap<>();
 
-    /** @param row of the table {@code etcd.auth}; empty if nobody has added a user or role yet */
+    /**
+     * Parses the users and roles from their row.
+     *
+     * @param row the row in the table {@code etcd.auth}; empty if no user or role has been added yet
+     */
     Users(Key key, Optional<Row> row, Optional<TokenFile> tokenFile) {
         this.revision = row.map(Row::revision).orElse(0L);
         this.unchanged = List.of(Comparison.of(Store.AUTH, key).revision(Comparison.Operator.EQUAL, revision));
@@ -70,29 +75,35 @@ final class Users {
         return revision;
     }
 
-    /** The conditions of a branch that runs only while these users are the current ones. */
+    /**
+     * Returns the conditions for a transaction branch that executes only if the users have not changed since this
+     * revision.
+     */
     List<Comparison> unchanged() {
         return unchanged;
     }
 
-    /** Whether clients must identify themselves. */
+    /** Returns true if clients must authenticate. */
     boolean isEnforced() {
         return stored.getEnabled() || tokenFile.isPresent();
     }
 
-    /** The client that has this token in Consort's token file. */
+    /** Returns the client that this token belongs to in Consort's token file, if any. */
     Optional<TokenFile.Client> clientOf(String token) {
         return tokenFile.flatMap(file -> file.client(token));
     }
 
-    /** Whether the client has sent a token that is unknown or has expired. */
+    /** Returns true if the client has sent a token that is unknown or has expired. */
     boolean isInvalid(Credentials credentials) {
         return !credentials.token().isEmpty()
                 && userOf(credentials).isEmpty()
                 && clientOf(credentials.token()).isEmpty();
     }
 
-    /** What a client may do. Throws etcd's error if it must identify itself, but has not. */
+    /**
+     * Returns the permissions of a client. Throws an etcd error if authentication is required and the client is not
+     * authenticated.
+     */
     Access access(Credentials credentials) {
         if (!isEnforced()) {
             return Access.ROOT;
@@ -108,21 +119,25 @@ final class Users {
     }
 
     /**
-     * Checks a password. A repeated login is quick, because etcdctl logs in for every command. A wrong password always
-     * takes the full time. Only the thread for passwords may call this, so that it limits the rate of guesses.
+     * Returns true if the password is correct. A repeated login is fast, because etcdctl logs in for every command, but
+     * a wrong password always takes the full hashing time. Must be called on the password thread, which limits the rate
+     * of guesses.
      */
     boolean verifyPassword(String name, String password) {
         StoredAuth.User user = stored.getUsersOrDefault(name, Passwords.userWithoutPassword());
         byte[] digest = Passwords.quickDigest(password, user);
         boolean matches = MessageDigest.isEqual(digest, verified.get(name)) || Passwords.matches(password, user);
-        // While users can't log in, a quick refusal would show that the password is right.
+        // Do not cache while authentication is disabled. Every login is then rejected, and a fast rejection would
+        // reveal that the password is correct.
         if (matches && stored.getEnabled()) {
             verified.put(name, digest);
         }
         return matches;
     }
 
-    /** Creates a token that every member accepts. It ends when it expires, or when the user's password changes. */
+    /**
+     * Creates a token that every member accepts. The token is valid until it expires or the user's password changes.
+     */
     String token(String user, Instant expiry) {
         String claims = BASE64.encodeToString(user.getBytes(StandardCharsets.UTF_8)) + "." + expiry.getEpochSecond();
         try {

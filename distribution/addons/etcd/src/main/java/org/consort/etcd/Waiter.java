@@ -9,7 +9,10 @@ import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 
-/** Lets a call wait for changes of rows, one at a time. Event loop. */
+/**
+ * Lets a call wait for the next change in a range of rows. The call can wait for only one change at a time. Runs on the
+ * event loop.
+ */
 final class Waiter {
 
     private final Call call;
@@ -27,13 +30,15 @@ final class Waiter {
         return call;
     }
 
-    /** Any thread. */
+    /** Returns true if the call has waited for a change at least once. May be called from any thread. */
     boolean hasWaited() {
         return hasWaited;
     }
 
     /**
-     * @param then gets the revision of the first change after the given revision, or 0 if that may have been compacted
+     * Waits for the first change in the range after the revision {@code after}.
+     *
+     * @param then receives the revision of that change, or 0 if the change may have been compacted
      */
     void awaitChange(KeyRange range, long after, Consumer<Long> then) {
         hasWaited = true;

@@ -19,10 +19,10 @@ import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
 
-/** One call of the service {@code Watch}, with any number of watches. Event loop. */
+/** Handles one call of etcd's {@code Watch} service, which can carry any number of watches. Runs on the event loop. */
 final class WatchStream implements Call.Handler<WatchRequest> {
 
-    /** The ID in a response that is about no single watch. */
+    /** The watch ID of a response that does not refer to a particular watch. */
     private static final long NO_WATCH = -1;
 
     private static final int MAX_WATCHES = 1 << 18;
@@ -37,7 +37,11 @@ final class WatchStream implements Call.Handler<WatchRequest> {
     private boolean isProgressPending;
     private boolean wantsProgress;
 
-    /** @param allWatches counts the watches of the server */
+    /**
+     * Creates the handler of a call.
+     *
+     * @param allWatches the counter of all watches on the server
+     */
     WatchStream(Call call, Store store, Duration progressInterval, AtomicInteger allWatches, ResponseBudget budget) {
         this.budget = budget;
         this.call = call;
@@ -72,7 +76,10 @@ final class WatchStream implements Call.Handler<WatchRequest> {
         call.requestMore();
     }
 
-    /** The next request waits for this, because clients match the responses by their order. */
+    /**
+     * Checks the client's permission and creates a watch. The stream's next request is accepted only afterwards,
+     * because clients match responses to requests by their order.
+     */
     private void authorizeAndCreate(WatchCreateRequest request) {
         CompletableFuture<Users> authorized = completedFuture(request)
                 .thenApply(this::checkedRange)
@@ -90,7 +97,7 @@ final class WatchStream implements Call.Handler<WatchRequest> {
 
     private void refuse(Status status) {
         if (status.getCode() == Status.Code.UNAVAILABLE) {
-            // The client then reconnects. After etcd's "no leader", it would give up all its watches.
+            // This error makes the client reconnect. etcd's "no leader" error would make it abandon all its watches.
             throw EtcdError.own(Status.UNAVAILABLE, "this node can't reach the group to check the permissions");
         }
         call.send(WatchResponse.newBuilder()
@@ -139,7 +146,10 @@ final class WatchStream implements Call.Handler<WatchRequest> {
         }
     }
 
-    /** etcd's client compares the whole text, in which an error of gRPC has the format of Go. */
+    /**
+     * Formats a status as the reason for cancelling a watch. etcd's client compares the whole text, so gRPC errors must
+     * be formatted exactly as Go formats them.
+     */
     static String reason(Status status) {
         String code = switch (status.getCode()) {
             case PERMISSION_DENIED -> "PermissionDenied";
@@ -168,7 +178,9 @@ final class WatchStream implements Call.Handler<WatchRequest> {
         return watch != null;
     }
 
-    /** Tells the client a revision up to which it has the events of all its watches. */
+    /**
+     * Answers a progress request with a revision up to which the client has been sent the events of all its watches.
+     */
     private void requestProgress() {
         if (isProgressPending || !wantsProgress) {
             return;

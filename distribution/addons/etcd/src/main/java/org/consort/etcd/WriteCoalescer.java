@@ -12,19 +12,22 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies the small writes of a connection into one buffer. gRPC writes a response as several buffers of a few bytes,
- * and the JDK would copy each of them into a direct buffer of its own. Nothing waits longer than until the next flush.
- * Event loop.
+ * and the JDK would copy each of them into a separate direct buffer. No write is delayed beyond the next flush. Runs on
+ * the event loop.
  */
 final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
 
     static final int SMALL_BYTES = 512;
 
-    /** The channel's writability does not count what waits here, so this is far below its high-water mark. */
+    /**
+     * The maximum size of the pending buffer. The channel's writability does not account for the pending bytes, so this
+     * size is far below the channel's high-water mark.
+     */
     static final int BUFFER_BYTES = 8 << 10;
 
     /**
-     * The promises of a response keep its stream on the heap, even if the client has reset it. A stream has at least
-     * two, and about 1.2 KiB.
+     * The memory that is counted for each pending promise. The promises of a response keep its stream on the heap, even
+     * if the client has reset the stream. A stream takes about 1.2 KiB and has at least two promises.
      */
     private static final int PROMISE_BYTES = 640;
 
@@ -61,7 +64,10 @@ final class WriteCoalescer extends ChannelOutboundHandlerAdapter {
         context.close(promise);
     }
 
-    /** The channel is closed, so it fails the promises and releases the buffer. */
+    /**
+     * Passes the pending buffer to the channel, which is closed by now and therefore fails the promises and releases
+     * the buffer.
+     */
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         writePending(context);

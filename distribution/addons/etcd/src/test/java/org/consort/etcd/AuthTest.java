@@ -64,15 +64,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Client a is root. Client b is the user "u", who may read [a, e) and write [a, c). */
+/**
+ * Tests authentication and permissions. Client {@code a} is root. Client {@code b} is the user "u", who may read the
+ * keys in [a, e) and write the keys in [a, c).
+ */
 @Tag("full")
 class AuthTest extends ThreeServers {
 
     private String token;
 
     /**
-     * Until the JVM has compiled the hash function, a busy machine may need longer for a password than a request may
-     * take.
+     * Warms up the password hash function. Until the JIT compiler has compiled it, hashing a password on a busy machine
+     * may take longer than the request timeout.
      */
     @BeforeAll
     static void warm_up_the_password_hash_function() {
@@ -199,7 +202,8 @@ class AuthTest extends ThreeServers {
         consort.pause("b");
         consort.pause("c");
 
-        // The replica still has the permission, because nothing can be committed.
+        // The local replica still shows the permission, because the revocation cannot be committed while b and c are
+        // paused.
         CompletableFuture<Long> revocation = database().put(Store.AUTH, Key.of("etcd"), revoked);
         CompletableFuture<PutResponse> write = store.write(
                 new Credentials(token, "", Instant.now()),
@@ -268,14 +272,14 @@ class AuthTest extends ThreeServers {
         }
     }
 
-    /** A user without roles may keep a stream open for any length of time. */
+    /** The attacker logs in as a user without roles, because such a user may keep a stream open indefinitely. */
     @Test
     void idle_calls_without_permissions_cannot_block_a_login() throws IOException {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         EtcdServer server = start(consort.group("a"), Map.of());
         try (TestClient hostile = new TestClient(server).with("token", logIn(a, "idle", "secret"));
                 TestClient other = new TestClient(server)) {
-            // Calls that wait for the connection may begin in any order.
+            // Establish the connection first, because calls that wait for the connection may begin in any order.
             assertFails(EtcdError.PERMISSION_DENIED, () -> hostile.put("b", "v"));
             var idle = Stream.generate(hostile::watchStream)
                     .limit(Routes.MAX_CALLS / 16)
@@ -288,7 +292,10 @@ class AuthTest extends ThreeServers {
         }
     }
 
-    /** These bytes are no transaction, so only a server that parses them reports that. */
+    /**
+     * The request is not a valid transaction, so the server reports a parse error (INTERNAL) only if it tries to parse
+     * the request.
+     */
     @Test
     void transaction_from_a_client_without_permissions_is_not_parsed() {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
@@ -330,7 +337,7 @@ class AuthTest extends ThreeServers {
         var put = client.open("etcdserverpb.KV/Put", PutResponse.getDefaultInstance())
                 .send(putOf("b", "x".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES)))
                 .halfClose();
-        // The node has read the put when it answers a later call on the same connection.
+        // Make a later call on the same connection. Once the node has answered it, the node has also read the put.
         client.call("etcdserverpb.Cluster/MemberList", EmptyRequest.newBuilder());
         consort.resume("c");
 
@@ -338,7 +345,10 @@ class AuthTest extends ThreeServers {
         assertEquals(List.of("b"), a.keys(rangeOf("b", "")));
     }
 
-    /** The node can't check the first request, because it has no quorum. */
+    /**
+     * The node has no quorum, so the first request is still waiting for its permission check when the second one
+     * arrives.
+     */
     @Test
     void a_stream_without_permissions_cannot_pile_up_large_requests() {
         PutRequest.Builder large = putOf("k", "x".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES));
@@ -438,7 +448,8 @@ class AuthTest extends ThreeServers {
                 Stream.of("read", "write", "operate")
                         .map(role -> "x:" + role + " = " + role.repeat(8))
                         .toList());
-        // The HTTP API protects the table if this row exists.
+        // The server must create the table's row of users, because the HTTP API protects the table only if that row
+        // exists.
         CompletableFuture<Long> marked = new CompletableFuture<>();
         database()
                 .watch(

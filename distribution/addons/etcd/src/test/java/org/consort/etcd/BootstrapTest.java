@@ -17,7 +17,10 @@ import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** One of three static members has bootstrapped a group. It can't know whether the others have an older one. */
+/**
+ * Tests a group that one of three static members has bootstrapped alone. That member cannot tell whether the other two
+ * already have an older group.
+ */
 class BootstrapTest {
 
     @RegisterExtension

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which connection is closed. Only the first one has permissions. */
+/**
+ * Tests which connection is closed when the limit is exceeded. In each test, only the first connection has permissions.
+ */
 class BufferLimitTest {
 
     private final BufferLimit limit = new BufferLimit(100, address(0)::equals, warning -> {});

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What happens to the calls in progress when a server closes, or its node drops out of the group. */
+/** Tests what happens to the calls in progress when a server closes or its node drops out of the group. */
 class DrainTest extends ThreeServers {
 
     @BeforeEach
@@ -118,7 +118,10 @@ class DrainTest extends ThreeServers {
         return put;
     }
 
-    /** The server starts the requests of a connection in order. */
+    /**
+     * Waits until the server has started all earlier requests of client {@code a}. One round trip is enough, because
+     * the server starts the requests of a connection in order.
+     */
     private void awaitEarlierRequests() {
         a.range(rangeOf("first", "").setSerializable(true));
     }

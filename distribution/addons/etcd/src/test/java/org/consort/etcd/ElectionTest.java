@@ -71,7 +71,7 @@ class ElectionTest extends ThreeServers {
         var second = a.open("v3lockpb.Lock/Lock", LockResponse.getDefaultInstance())
                 .send(AcquireRequest.newBuilder().setName(TestClient.bytes("n")).setLease(lease))
                 .halfClose();
-        // A round trip after each step, so that the server has seen it.
+        // Make a round trip after each step, to be sure that the server has processed the step.
         a.range(TestClient.rangeOf("k", "").setSerializable(true));
         second.cancel();
         a.range(TestClient.rangeOf("k", "").setSerializable(true));
@@ -139,7 +139,7 @@ class ElectionTest extends ThreeServers {
         assertFails(EtcdError.LEASE_NOT_FOUND, () -> a.revoke(lease));
     }
 
-    /** Returns when the caller is in the queue. */
+    /** Starts a lock call, and returns as soon as the caller's key is in the lock's queue. */
     private TestClient.Exchange<LockResponse> lock(TestClient client, long lease) {
         AcquireRequest.Builder request =
                 AcquireRequest.newBuilder().setName(bytes("n")).setLease(lease);

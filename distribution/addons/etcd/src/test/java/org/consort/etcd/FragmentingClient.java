@@ -32,7 +32,7 @@ final class FragmentingClient implements AutoCloseable {
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
         for (String header : List.of(
                 ":method=POST", ":scheme=http", ":path=/" + method, "content-type=application/grpc", "te=trailers")) {
-            // A literal without indexing (RFC 7541, 6.2.2).
+            // Encode the header as a literal without indexing (RFC 7541, 6.2.2).
             headers.write(0);
             for (String part : header.split("=", 2)) {
                 headers.write(part.length());

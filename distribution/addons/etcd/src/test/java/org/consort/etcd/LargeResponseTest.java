@@ -35,8 +35,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * What the store has accepted, one request can read and delete. The data exceeds the server's buffers, and an ordinary
- * transaction.
+ * Tests that a single request can read or delete all data that the store has accepted, even if the data exceeds the
+ * server's buffers and the size limit of an ordinary transaction.
  */
 @Tag("full")
 class LargeResponseTest extends ThreeServers {
@@ -159,7 +159,7 @@ class LargeResponseTest extends ThreeServers {
         }
     }
 
-    /** One stream with a watch for each prefix. */
+    /** Opens one stream with a watch for each prefix. */
     private static TestClient.Exchange<WatchResponse> watchKeys(TestClient client, String... prefixes) {
         var stream = client.watchStream();
         for (String prefix : prefixes) {
@@ -173,7 +173,7 @@ class LargeResponseTest extends ThreeServers {
         return stream;
     }
 
-    /** Waits until the event loop of the client's server has had all events. */
+    /** Waits until the event loop of the client's server has received all watch events so far. */
     private void awaitDelivery(TestClient client) {
         database().watchProgress().join();
         client.range(rangeOf("none", ""));

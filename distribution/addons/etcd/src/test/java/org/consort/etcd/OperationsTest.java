@@ -91,7 +91,7 @@ class OperationsTest extends ThreeServers {
         assertTrue(files.hasError());
     }
 
-    /** Swaps a symbolic link, as Kubernetes does. */
+    /** Writes new TLS files and activates them by swapping a symbolic link, as Kubernetes does. */
     private void mount(X509Bundle certificate, X509Bundle key) throws IOException {
         Path version = Files.createTempDirectory(folder, "version");
         Files.writeString(version.resolve("certificate"), certificate.getCertificatePEM());

@@ -55,7 +55,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** JSON and TLS on the port of gRPC, and the settings of that port. */
+/** Tests JSON and TLS on the port that they share with gRPC, and the settings of that port. */
 @Tag("full")
 class PortTest extends ThreeServers {
 
@@ -233,7 +233,8 @@ class PortTest extends ThreeServers {
     @Test
     void small_transaction_succeeds_when_the_request_memory_is_exhausted() throws IOException {
         try (TestClient client = new TestClient(start(consort.group("a"), Map.of("buffers.limit.mb", "4")))) {
-            // Each stream holds its last request, and the four of them leave 100 bytes.
+            // Each stream's last request counts against the memory limit, and these four requests leave only 100 bytes
+            // free.
             WatchRequest.Builder large = WatchRequest.newBuilder()
                     .setCreateRequest(
                             WatchCreateRequest.newBuilder().setKey(ByteString.copyFrom(new byte[(1 << 20) - 33])));
@@ -365,7 +366,7 @@ class PortTest extends ThreeServers {
         WatchRequest.Builder watch = WatchRequest.newBuilder()
                 .setCreateRequest(WatchCreateRequest.newBuilder().setKey(TestClient.bytes("k".repeat(10_000))));
         try (FragmentingClient client = new FragmentingClient(server, "etcdserverpb.Watch/Watch")) {
-            // Each byte is a frame, and counts as about a hundred bytes.
+            // The client sends each byte in a separate frame, which counts as about a hundred bytes towards the limit.
             for (int i = 0; i < 10; i++) {
                 client.call(watch.build());
             }

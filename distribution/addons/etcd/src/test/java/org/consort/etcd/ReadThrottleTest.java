@@ -58,8 +58,8 @@ class ReadThrottleTest {
     }
 
     /**
-     * Reads three buffers in one pass. Each one that gets through leaves some memory for tasks to free, and has another
-     * effect.
+     * Feeds three buffers to the throttle in one read pass. Each buffer that passes the throttle adds
+     * {@code unfreedBytes} to the memory that tasks have yet to free, and runs {@code effect}.
      */
     private void read(int unfreedBytes, Consumer<Channel> effect) {
         EmbeddedChannel channel = new EmbeddedChannel(throttle, new SimpleChannelInboundHandler<ByteBuf>() {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** A group on disk, whose members recover from their logs. */
+/** Tests a durable group whose members recover from their logs. */
 @Tag("full")
 class RecoveryTest {
 
@@ -56,7 +56,7 @@ class RecoveryTest {
 
     @Test
     void a_watch_waits_until_its_node_has_joined() throws IOException {
-        // A write waits until all three have their votes.
+        // This write completes only after all three members have become voters.
         consort.group("a").get(Database.class).create("etcd").join();
         consort.kill("c");
         consort.awaitView("a", "b");
@@ -68,7 +68,8 @@ class RecoveryTest {
             var watch = http.sendAsync(
                     post(server, "watch", "{\"create_request\":{\"key\":\"aw==\"}}"), BodyHandlers.ofLines());
 
-            // This takes as long as the first check of the watch's login.
+            // This read blocks until the request timeout, by which time the server has also run the first login check
+            // of the watch.
             String read = http.sendAsync(
                             post(server, "kv/range", "{\"key\":\"aw==\",\"serializable\":true}"),
                             BodyHandlers.ofString())

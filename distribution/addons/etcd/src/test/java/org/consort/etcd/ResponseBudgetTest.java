@@ -75,7 +75,7 @@ class ResponseBudgetTest {
     void reader_of_a_huge_response_is_disconnected_once_writes_may_have_replaced_its_rows() {
         request(one, 401);
         request(other, 25);
-        // The history has ten revisions, so it is replaced at 1, 12 and 23.
+        // The history holds ten revisions, so it counts as replaced when its oldest revision is 1, 12 and 23.
         for (long oldest = 1; oldest <= 23; oldest++) {
             assertTrue(one.isOpen());
             budget.closeOvertakenReaders(oldest, oldest + 10);

@@ -24,7 +24,8 @@ class SnapshotCostTest {
             database.put("t", Key.of("hot"), new byte[5_000]).join();
         }
 
-        // The first one, at most one while the large row is incomplete for each of its four blocks, and one with it.
+        // Expect at most six snapshots: the initial one, at most one for each of the large row's four blocks while the
+        // row is incomplete, and one that contains the row.
         long snapshots = group.statistics().number("storage.generation");
         assertTrue(snapshots <= 6, snapshots + " snapshots");
     }

@@ -37,7 +37,10 @@ import org.consort.etcd.proto.TxnResponse;
 import org.consort.etcd.proto.WatchResponse;
 import org.junit.jupiter.api.function.Executable;
 
-/** A gRPC client that names methods as etcd does. It reads the responses of a stream only when a test asks for them. */
+/**
+ * A gRPC client that calls methods by their etcd names. It reads the responses of a stream only when a test asks for
+ * them.
+ */
 final class TestClient implements AutoCloseable {
 
     private static final long WAIT_SECONDS = 60;
@@ -76,7 +79,8 @@ final class TestClient implements AutoCloseable {
 
     /**
      * Asserts that a call ends because the server has closed the connection. gRPC's client reports UNKNOWN instead of
-     * UNAVAILABLE if it finds out by writing to the closed channel. A status from the server never has a cause.
+     * UNAVAILABLE if it detects the disconnection by writing to the closed channel. A status from the server never has
+     * a cause.
      */
     static void assertDisconnected(Executable request) {
         Status status = assertThrows(StatusRuntimeException.class, request).getStatus();
@@ -92,7 +96,7 @@ final class TestClient implements AutoCloseable {
         return this;
     }
 
-    /** Returns the revision. */
+    /** Puts a key, and returns the revision of the write. */
     long put(String key, String value) {
         return put(putOf(key, value)).getHeader().getRevision();
     }
@@ -166,7 +170,7 @@ final class TestClient implements AutoCloseable {
         channel.shutdownNow();
     }
 
-    /** One call. */
+    /** One gRPC call, through which a test sends requests and reads responses. */
     static final class Exchange<R> extends ClientCall.Listener<R> {
 
         private final ClientCall<Message, R> call;
@@ -190,7 +194,9 @@ final class TestClient implements AutoCloseable {
             call.cancel("the test has given up", null);
         }
 
-        /** Throws the status if the call has ended. */
+        /**
+         * Waits for the next response and returns it. If the call has ended, throws the call's status as an exception.
+         */
         R next() {
             call.request(1);
             try {

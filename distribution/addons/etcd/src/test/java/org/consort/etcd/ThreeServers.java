@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The base of tests that need a new group of three, with a server and a client at each member. */
+/** The base class of tests that need a new group of three members, with an etcd server and a client for each member. */
 abstract class ThreeServers {
 
     @RegisterExtension

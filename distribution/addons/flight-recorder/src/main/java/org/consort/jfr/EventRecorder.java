@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records a group's rare events with Java Flight Recorder. It is a listener that wants no messages, so it costs nothing
- * for each message. An event has the time at which the group's callback thread has reported it.
+ * Records a group's infrequent events with Java Flight Recorder. Its listener does not subscribe to messages, so it
+ * adds no per-message cost. The timestamp of an event is the time at which the group's callback thread reported it.
  */
 public final class EventRecorder {
 
@@ -23,7 +23,10 @@ public final class EventRecorder {
 
     private EventRecorder() {}
 
-    /** Records the events of a group until the result is closed. The JVM must have the module {@code jdk.jfr}. */
+    /**
+     * Records the events of a group until the returned registration is closed. The JVM must have the module
+     * {@code jdk.jfr}.
+     */
     public static Registration record(Group group) {
         Listener listener = new Listener(group.name());
         Registration listening = group.listen(listener);
@@ -33,7 +36,10 @@ public final class EventRecorder {
         };
     }
 
-    /** During a recording, the JVM inserts calls to its own packages into the event classes. */
+    /**
+     * Emits an event, and logs a warning if that fails with a linkage error. During a recording, the JVM inserts calls
+     * to its internal packages into the event classes, and an OSGi framework may hide those packages.
+     */
     private static void emit(Runnable event) {
         try {
             event.run();
@@ -61,7 +67,7 @@ public final class EventRecorder {
 
         @Override
         public void onView(View view) {
-            // A listener may get its first view twice.
+            // A listener may receive its first view twice.
             if (lastView.filter(view::equals).isEmpty()) {
                 lastView = Optional.of(view);
                 emit(() -> ViewInstalledEvent.emit(group, view));
@@ -87,7 +93,7 @@ public final class EventRecorder {
             }
         }
 
-        /** Any thread. */
+        /** Ends and records the current {@code GroupBlocked} event, if there is one. May be called from any thread. */
         void endBlocked() {
             GroupBlockedEvent event = blocked.getAndSet(null);
             if (event != null) {

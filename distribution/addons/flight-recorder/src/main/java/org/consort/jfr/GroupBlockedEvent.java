@@ -7,7 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** The event {@code consort.GroupBlocked}: lasts for as long as the group is blocked. */
+/** The event {@code consort.GroupBlocked}, which lasts for as long as the group is blocked. */
 @Name("consort.GroupBlocked")
 @Label("Group Blocked")
 @Description("The group could not order messages")

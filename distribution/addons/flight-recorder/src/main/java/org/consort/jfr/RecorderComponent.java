@@ -14,7 +14,10 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 @Component(immediate = true)
 public final class RecorderComponent {
 
-    /** A runtime that was made with {@code jlink} may lack Flight Recorder. There are no recordings then. */
+    /**
+     * True if the JVM has Flight Recorder. A Java runtime that was built with {@code jlink} may lack it, in which case
+     * nothing is recorded.
+     */
     private static final boolean HAS_FLIGHT_RECORDER =
             ModuleLayer.boot().findModule("jdk.jfr").isPresent();
 

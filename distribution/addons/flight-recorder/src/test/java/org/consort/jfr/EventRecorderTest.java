@@ -39,7 +39,8 @@ class EventRecorderTest {
             cluster.awaitView("a", "b");
             cluster.heal();
             cluster.awaitView("a", "b", "c");
-            // Its future completes on the callback thread, after the listeners have got all earlier events.
+            // Wait for one more message. Its future completes on the callback thread, after the listeners have received
+            // all earlier events.
             c.submit(ByteBuffer.allocate(1)).get();
             recording.dump(file);
         }

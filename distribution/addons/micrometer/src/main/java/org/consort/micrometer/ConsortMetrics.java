@@ -20,15 +20,19 @@ import org.consort.monitoring.MetricCatalogue;
 import org.consort.monitoring.StatisticsSample;
 
 /**
- * Publishes the metrics of a group, with the tag {@code group}. In Prometheus, they have the same names as those of a
- * container. Thread-safe.
+ * Publishes the metrics of a group, with the tag {@code group}. In Prometheus, they have the same names as the metrics
+ * of a container. Thread-safe.
  *
- * <p>A timer can't take existing buckets. So a histogram becomes a timer with its count and sum, and cumulative
- * counters {@code NAME.buckets} with the tag {@code le}, in seconds. A gauge that the group lacks is NaN.
+ * <p>A Micrometer timer cannot be built from existing buckets. A histogram is therefore published as a timer with its
+ * count and sum, plus cumulative counters {@code NAME.buckets} with the tag {@code le}, in seconds. A gauge for which
+ * the group has no value is NaN.
  */
 public final class ConsortMetrics implements MeterBinder, AutoCloseable {
 
-    /** Micrometer does not tell where a scrape begins, so its meters share a sample for this long. */
+    /**
+     * How long all meters share one sample of the group's statistics. A time limit is used because Micrometer does not
+     * signal when a scrape begins.
+     */
     private static final long SAMPLE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final Group group;

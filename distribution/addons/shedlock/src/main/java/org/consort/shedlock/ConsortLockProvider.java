@@ -16,18 +16,21 @@ import org.consort.objects.Codec;
 import org.consort.objects.DistributedMap;
 
 /**
- * Stores ShedLock's locks in the map {@code shedlock} of a group. Thread-safe. Calls block and fail as those of a
- * {@link DistributedMap} do.
+ * Stores ShedLock's locks in the map {@code shedlock} of a group. Thread-safe. Calls block and fail in the same way as
+ * the calls of a {@link DistributedMap}.
  *
- * <p>These locks end at a time of day, and outlive their holders. So the members' clocks must agree, and only a durable
- * group keeps its locks when all members restart.
+ * <p>These locks expire at a wall-clock time, and are not released when their holders die. Therefore the members'
+ * clocks must agree, and only a durable group keeps its locks when all members restart.
  */
 public final class ConsortLockProvider implements ExtensibleLockProvider {
 
     private final Group group;
     private final DistributedMap<String, Grant> grants;
 
-    /** Stored as text, for operators who read the map. The first word is the version of the format. */
+    /**
+     * The holder and expiry time of a lock. It is stored as text, so that operators can read the map. The first word is
+     * the version of the format.
+     */
     record Grant(Instant until, String holder) {
 
         static final Codec<Grant> CODEC = Codec.of(Grant::encode, Grant::decode);
@@ -57,7 +60,8 @@ public final class ConsortLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration wanted) {
-        // A call that waits for the group must not repeat a job that another member has run meanwhile.
+        // Compare the old lock's expiry with the time of this call, not the current time. Otherwise a call that was
+        // delayed by the group could repeat a job that another member has run in the meantime.
         Instant asked = ClockProvider.now();
         Grant grant = new Grant(wanted.getLockAtMostUntil(), group.self().name() + " " + UUID.randomUUID());
         return acquire(wanted, grant, () -> {
@@ -76,8 +80,9 @@ public final class ConsortLockProvider implements ExtensibleLockProvider {
                 throw e;
             }
         }
-        // After a late answer, another member may have the lock already. ShedLock's contract also has locks
-        // that are shorter than a round trip. They exclude nobody, but must be granted.
+        // If the reply arrives after the grant has expired, another member may already have the lock, so the grant is
+        // not used. Locks shorter than a second are an exception: ShedLock's contract requires granting locks that are
+        // shorter than a round trip, although they exclude nobody.
         boolean isTooLate = grant.isOver() && wanted.getLockAtMostFor().toSeconds() > 0;
         return isTooLate ? Optional.empty() : Optional.of(new HeldLock(wanted, grant));
     }

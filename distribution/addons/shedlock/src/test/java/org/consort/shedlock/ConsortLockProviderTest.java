@@ -56,7 +56,10 @@ class ConsortLockProviderTest {
                 .lock(new LockConfiguration(ClockProvider.now(), "job", Duration.ofMinutes(10), Duration.ofMinutes(1)));
     }
 
-    /** The real group, with a fault around each transaction. A fault of the network can't be timed so exactly. */
+    /**
+     * Returns the real group, with each transaction routed through a function that injects a fault. A real network
+     * fault cannot be timed precisely enough.
+     */
     private Group faulty(Function<Transaction, CompletableFuture<CommitResult>> submit) {
         Database decorated = decorate(Database.class, database, "submit", steps -> submit.apply((Transaction) steps));
         return decorate(Group.class, group, "get", type -> decorated);

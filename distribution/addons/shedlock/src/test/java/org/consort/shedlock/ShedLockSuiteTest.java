@@ -14,7 +14,7 @@ import org.consort.shedlock.ConsortLockProvider.Grant;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** ShedLock's tests of a lock provider. */
+/** Runs ShedLock's own test suite for lock providers. */
 @Tag("full")
 class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
 
@@ -23,7 +23,7 @@ class ShedLockSuiteTest extends AbstractExtensibleLockProviderIntegrationTest {
 
     private final AtomicInteger calls = new AtomicInteger();
 
-    /** Each call goes to another member. */
+    /** Returns the group at a different member for each call, in turn. */
     private Group group() {
         return consort.groups().get(calls.incrementAndGet() % 3);
     }

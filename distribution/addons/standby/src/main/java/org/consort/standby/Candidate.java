@@ -23,7 +23,10 @@ final class Candidate {
     private static final long MIN_BACKOFF_MILLIS = 2000;
     private static final long MAX_BACKOFF_MILLIS = 60_000;
 
-    /** Time to kill the daemon and release the lease, before a node that hands over gives up. */
+    /**
+     * The time that is reserved for killing the daemon and releasing the lease before a stopping node's hand-over times
+     * out.
+     */
     private static final long RELEASE_MILLIS = 3000;
 
     private static final String LOST = "the lease could not be renewed";
@@ -49,7 +52,7 @@ final class Candidate {
         }
         guards = Guard.Launcher.probe(settings);
         StandbyTable table = new StandbyTable(node, line.value("--group"));
-        // Refuses an unsafe policy now, not only at the first takeover.
+        // Read the timeline now, so that an unsafe policy is rejected at startup instead of at the first takeover.
         table.timeline();
         name = line.value("--name").orElse(table.nodeName());
         StandbySettings.checkName("candidate", name);
@@ -79,13 +82,16 @@ final class Candidate {
         }
     }
 
-    /** Makes {@link #compete} stop the daemon and return. Any thread. */
+    /** Makes {@link #compete} stop the daemon and return. May be called from any thread. */
     void leave() {
         isLeaving = true;
         wakeUp.release();
     }
 
-    /** Passes a signal to the daemon, if it runs here, as soon as it has started. Any thread. */
+    /**
+     * Forwards a signal to the daemon if it runs at this candidate. If the daemon is still starting, the signal is
+     * delivered once it has started. May be called from any thread.
+     */
     void forward(String signal) {
         signals.add(signal);
         wakeUp.release();
@@ -106,7 +112,8 @@ final class Candidate {
         boolean isReady = Uptime.millis() >= retryAtMillis;
         boolean isDrained = lease.nodeStopsAtMillis().isPresent();
         lease.report(isDrained ? State.DRAINED : isReady ? State.READY : State.FAILED, failure);
-        // The next daemon reads its configuration anyway.
+        // Drop pending signals while no daemon runs here, because the next daemon reads its configuration at startup
+        // anyway.
         signals.clear();
         try {
             if (!isReady || isDrained) {
@@ -122,7 +129,9 @@ final class Candidate {
         return false;
     }
 
-    /** Runs one term as the holder. */
+    /**
+     * Runs one term as the holder of the lease: takes the service over, supervises the daemon, and gives up the lease.
+     */
     private void hold() throws InterruptedException {
         boolean isGone = true;
         Optional<String> problem = Optional.empty();
@@ -155,7 +164,7 @@ final class Candidate {
         return Math.min(MAX_BACKOFF_MILLIS, Math.max(MIN_BACKOFF_MILLIS, 2 * lastMillis));
     }
 
-    /** Makes sure that all earlier holders have stopped. Returns whether the daemon may start. */
+    /** Makes sure that all earlier holders have stopped. Returns true if the daemon may start. */
     private boolean takeOver() throws IOException, InterruptedException {
         while (lease.mustWait()) {
             log("waiting for 15 s, because the group may not know of an earlier holder");
@@ -165,7 +174,8 @@ final class Candidate {
         }
         if (settings.fence().isPresent() && lease.unfenced().isPresent()) {
             String previous = lease.unfenced().get();
-            // This process may be root, and must not pass on whatever the group contains.
+            // Validate the name before it is passed to the fence command. This process may run as root, and must not
+            // trust the data in the group.
             StandbySettings.checkName("previous holder", previous);
             log("fencing " + previous);
             Map<String, String> environment = new HashMap<>(environment());
@@ -192,7 +202,7 @@ final class Candidate {
         }
     }
 
-    /** Runs the daemon until the term must end. Returns the reason if that is a failure. */
+    /** Runs the daemon until the term must end. Returns the reason if the term ends because of a failure. */
     private Optional<String> supervise(Guard guard) throws IOException, InterruptedException {
         log("starting " + settings.program().get(0) + " with token " + lease.token());
         long startedMillis = Uptime.millis();
@@ -217,7 +227,10 @@ final class Candidate {
         return Optional.empty();
     }
 
-    /** A check that can't even be started is no reason to kill the daemon without warning. */
+    /**
+     * Polls the health check. If the check cannot be started, this is returned as a problem instead of thrown, so that
+     * the daemon is stopped gracefully instead of being killed.
+     */
     private static Optional<String> poll(HealthCheck check, Guard guard) {
         try {
             return check.poll(guard.hasCarrier());
@@ -235,7 +248,7 @@ final class Candidate {
         }
     }
 
-    /** Gives the daemon time to exit, and keeps the lease meanwhile. */
+    /** Sends SIGTERM to the daemon and gives it time to exit, while continuing to renew the lease. */
     private void stop(Guard guard) throws IOException, InterruptedException {
         if (guard.hasStopped()) {
             return;
@@ -246,7 +259,8 @@ final class Candidate {
         guard.terminate();
         long killAtMillis = Uptime.millis() + settings.stopTimeoutMillis();
         while (renewAfter(HANDOVER_PERIOD_MILLIS)) {
-            // Trouble with the address is no reason to kill the daemon.
+            // Ignore the result, because a problem with the address is no reason to kill a daemon that is shutting
+            // down.
             guard.extend(lease.deadlineMillis());
             if (guard.hasStopped()) {
                 return;
@@ -260,13 +274,13 @@ final class Candidate {
         }
     }
 
-    /** Returns whether the lease is still held. */
+    /** Pauses, and then tries to renew the lease. Returns true if the lease is still held. */
     private boolean renewAfter(long millis) throws InterruptedException {
         pause(millis);
         try {
             lease.renew();
         } catch (IOException e) {
-            // The deadline stays where it was.
+            // The lease's deadline is unchanged, so the lease is held until then.
             log("cannot renew the lease: " + e.getMessage());
         }
         return lease.isHeld();

@@ -26,7 +26,9 @@ public final class CandidateTool implements Tool {
               --stop-timeout   between SIGTERM and SIGKILL (10s)""";
     }
 
-    /** The subcommands are requests to a node. */
+    /**
+     * Returns false for the subcommands, such as {@code standby list}, because those are sent to a node as requests.
+     */
     @Override
     public boolean accepts(List<String> words) {
         return !words.isEmpty()
@@ -37,7 +39,8 @@ public final class CandidateTool implements Tool {
 
     @Override
     public int run(Path base, List<String> words) throws IOException, InterruptedException {
-        // A mistyped subcommand, or a check without its quotes, must not start a program.
+        // Require exactly one operand before "--", so that a mistyped subcommand or an unquoted check command does not
+        // start a program.
         List<String> own = words.subList(0, Math.max(0, words.indexOf("--")));
         if (new CommandLine(usage(), own).operands(1).isEmpty()) {
             throw new IllegalArgumentException("expected 'list', 'move SERVICE', or 'SERVICE -- PROGRAM'");

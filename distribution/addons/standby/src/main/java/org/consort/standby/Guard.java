@@ -12,9 +12,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process that runs the daemon and holds the address until a deadline, even if this JVM freezes or dies.
- * {@code guard.sh} describes its protocol. In turn, this JVM kills a guard that misses its deadline, so no method waits
- * much longer than that. Not thread-safe.
+ * A separate process that runs the daemon and holds the service's IP address, and stops both at a deadline, even if
+ * this JVM freezes or dies. {@code guard.sh} describes its protocol. In turn, this JVM kills a guard that misses its
+ * deadline, so no method blocks much beyond the deadline. Not thread-safe.
  */
 final class Guard {
 
@@ -29,10 +29,16 @@ final class Guard {
     private boolean hasCarrier = true;
     private boolean hasStopped;
 
-    /** How to start guards on this machine. Without privileges, their PID namespace needs a user namespace. */
+    /**
+     * Starts guards in the way that works on this machine. Without privileges, a guard needs a user namespace to create
+     * its PID namespace.
+     */
     record Launcher(StandbySettings settings, boolean hasUserNamespace) {
 
-        /** Checks that a guard would work, and changes nothing. Otherwise throws an exception with the remedy. */
+        /**
+         * Returns a launcher that works on this machine, without changing anything. If there is none, throws an
+         * exception that explains how to fix the problem.
+         */
         static Launcher probe(StandbySettings settings) throws IOException, InterruptedException {
             if (!"Linux".equals(System.getProperty("os.name"))) {
                 throw new IOException("a standby service needs Linux, whose PID namespaces stop its daemon reliably");
@@ -52,7 +58,7 @@ final class Guard {
                     + " namespaces, or run this command as root with CAP_SYS_ADMIN; see docs/guide/standby.md");
         }
 
-        /** Starts a guard, which starts the daemon when it gets its first deadline. */
+        /** Starts a guard. The guard starts the daemon when it receives its first deadline. */
         Guard start(Map<String, String> environment) throws IOException {
             ProcessBuilder builder = command("run").redirectError(ProcessBuilder.Redirect.INHERIT);
             builder.environment().putAll(environment);
@@ -60,13 +66,13 @@ final class Guard {
         }
 
         private ProcessBuilder command(String mode) throws IOException {
-            // In a session of its own, the guard is not suspended by the terminal's Ctrl-Z.
+            // Run the guard in its own session, so that Ctrl-Z in the terminal does not suspend it.
             List<String> words = new ArrayList<>(
                     List.of("setsid", "unshare", "--pid", "--kill-child", "--mount-proc", "--propagation=slave"));
             if (hasUserNamespace) {
                 words.add("--map-current-user");
             }
-            // With -p, bash takes no options and functions from the environment.
+            // With -p, bash does not import options or functions from the environment.
             words.addAll(List.of("bash", "-pc", "eval \"$CONSORT_GUARD\"", "standby-guard"));
             words.addAll(List.of(mode, settings.address(), settings.device()));
             words.addAll(settings.program());
@@ -83,10 +89,10 @@ final class Guard {
     }
 
     /**
-     * Sets the deadline on the clock of {@link Uptime}, and waits for the guard to confirm it. So the lease is not
-     * renewed for a guard that hangs.
+     * Sets the guard's deadline, on the clock of {@link Uptime}, and waits for the guard to confirm it. Waiting ensures
+     * that the lease is not renewed while the guard hangs.
      *
-     * @return why the service can't continue; empty if it can
+     * @return the reason why the service cannot continue; empty if it can
      */
     Optional<String> extend(long newDeadlineMillis) {
         if (newDeadlineMillis == deadlineMillis) {
@@ -115,20 +121,20 @@ final class Guard {
         }
     }
 
-    /** Whether the address's device was connected at the last {@link #extend}. */
+    /** Returns true if the network device of the service's address had a link at the last {@link #extend}. */
     boolean hasCarrier() {
         return hasCarrier;
     }
 
     /**
-     * Whether no process of the daemon was left at the last {@link #extend}. The guard reports that only after
+     * Returns true if no process of the daemon was left at the last {@link #extend}. The guard reports this only after
      * {@link #terminate}.
      */
     boolean hasStopped() {
         return hasStopped;
     }
 
-    /** Sends {@code HUP} or {@code USR1} to the daemon's first process. */
+    /** Sends {@code HUP} or {@code USR1} to the daemon's main process. */
     void signal(String name) throws IOException {
         send(name);
     }
@@ -138,12 +144,12 @@ final class Guard {
         send("stop");
     }
 
-    /** Kills the daemon and removes the address. Returns whether the guard has confirmed that both are gone. */
+    /** Kills the daemon and removes the address. Returns true if the guard has confirmed that both are gone. */
     boolean close() throws InterruptedException {
         try {
             process.getOutputStream().close();
         } catch (IOException e) {
-            // The guard has ended already, and its exit code says how.
+            // The guard has already ended, and its exit code shows whether it has cleaned up.
         }
         return process.waitFor() == 0;
     }

@@ -5,7 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Repeats {@code --check} for one run of the daemon. A missing carrier is tolerated for as long as a failing check. */
+/**
+ * Runs the {@code --check} command repeatedly during one run of the daemon. If the network device loses its link
+ * (carrier), that is tolerated for as long as a failing check.
+ */
 final class HealthCheck implements AutoCloseable {
 
     private final StandbySettings settings;
@@ -22,7 +25,10 @@ final class HealthCheck implements AutoCloseable {
         this.hasPassed = settings.check().isEmpty();
     }
 
-    /** Starts a check, or collects its result. Returns a reason if checks have failed for too long. */
+    /**
+     * Starts the next check, or collects the result of the current one. Returns a reason if the checks have failed, or
+     * the link has been down, for too long.
+     */
     Optional<String> poll(boolean hasCarrier) throws IOException {
         if (hasCarrier) {
             carrierSeenMillis = Uptime.millis();
@@ -45,7 +51,10 @@ final class HealthCheck implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Whether the daemon has finished starting. */
+    /**
+     * Returns true if the daemon has finished starting, which means that a check has succeeded or no check is
+     * configured.
+     */
     boolean hasPassed() {
         return hasPassed;
     }

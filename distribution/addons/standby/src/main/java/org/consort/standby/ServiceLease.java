@@ -18,16 +18,16 @@ import org.consort.standby.StandbyTable.Row;
 /**
  * One candidate's side of the lease on a service. Not thread-safe.
  *
- * <p>The holder rewrites the service's row again and again. Its deadline counts from when it <em>sent</em> the last
- * acknowledged write. The other candidates count the lease from when they <em>received</em> that revision, and claim
- * the row only if it has not changed by then. So the deadline passes first, however long messages take. Clocks need not
- * agree, but their rates must be within 1 %.
+ * <p>The holder renews the lease by rewriting the service's row periodically. Its deadline counts from when it
+ * <em>sent</em> the last acknowledged write. The other candidates count the lease from when they <em>received</em> that
+ * revision, and claim the row only if it has not changed for the whole lease. Therefore the holder's deadline always
+ * passes first, however long messages take. Clocks need not agree, but their rates must be within 1 %.
  */
 final class ServiceLease {
 
     /**
-     * Time for the daemon to die and for the kernel to remove the address. With the drift, it is 2 s of the default
-     * lease.
+     * The part of the lease that is reserved for the daemon to die and for the kernel to remove the address. Together
+     * with the allowance for clock drift, it makes up 2 s of the default lease.
      */
     private static final long STOP_MARGIN_MILLIS = 1940;
 
@@ -35,20 +35,29 @@ final class ServiceLease {
     private static final String CLAIM = "claim";
     private static final String LEASE_MILLIS = "leaseMillis";
 
-    /** The candidate that was last allowed to start the daemon, until it confirms that the daemon has stopped. */
+    /**
+     * The field with the name of the candidate that was last allowed to start the daemon. It is cleared when that
+     * candidate confirms that the daemon has stopped.
+     */
     private static final String RUNNING = "running";
 
-    /** The timeline in which the daemon was last allowed to start. In another timeline, the row may be out of date. */
+    /**
+     * The field with the timeline in which the daemon was last allowed to start. If the group is now in another
+     * timeline, the row may be stale.
+     */
     private static final String TIMELINE = "timeline";
 
-    /** What {@code standby list} shows. No decision about who may hold the lease depends on it. */
+    /**
+     * The state of a candidate, as {@code standby list} shows it. It has no effect on which candidate may hold the
+     * lease.
+     */
     enum State {
         READY,
         FAILED,
         STARTING,
         ACTIVE,
         STOPPING,
-        /** Its node is stopping, so it takes nothing over. */
+        /** The candidate's node is stopping, so the candidate does not take over any service. */
         DRAINED
     }
 
@@ -87,15 +96,15 @@ final class ServiceLease {
         this.candidateKey = "candidate/" + settings.service() + "/" + name;
     }
 
-    /** Sets what the following requests publish about this candidate. */
+    /** Sets the state and failure message that subsequent transactions publish for this candidate. */
     void report(State newState, String newFailure) {
         state = newState;
         failure = newFailure;
     }
 
     /**
-     * Reads the row while this candidate does not hold the lease. Releases its last claim, if its daemon is known not
-     * to run.
+     * Reads the service's row while this candidate does not hold the lease. Also releases this candidate's last claim,
+     * if its daemon is known not to be running.
      */
     void observe() throws IOException {
         commit(List.of());
@@ -113,7 +122,7 @@ final class ServiceLease {
             return false;
         }
         claim = UUID.randomUUID().toString();
-        // A claim whose outcome stays unknown starts no daemon.
+        // If the outcome of the claim stays unknown, no daemon is started, so the claim can safely be released.
         mayRelease = true;
         long sentMillis = clockMillis.getAsLong();
         if (!write(
@@ -121,7 +130,8 @@ final class ServiceLease {
                 Map.of(HOLDER, name, CLAIM, claim, LEASE_MILLIS, Long.toString(settings.leaseMillis())))) {
             return false;
         }
-        // After the claim, so that the timeline can't be older than the claim's.
+        // Read the timeline after the claim, so that it cannot be older than the timeline in which the claim was
+        // written.
         timeline = table.timeline()
                 .orElseThrow(() ->
                         new IOException("the node has not met another member yet; if this lasts, check its seeds"));
@@ -132,12 +142,15 @@ final class ServiceLease {
         return true;
     }
 
-    /** Whether a holder that the group has forgotten could still be running. */
+    /** Returns true while an earlier holder could still be running although the group has lost its record. */
     boolean mustWait() {
         return clockMillis.getAsLong() < notBeforeMillis;
     }
 
-    /** The earlier holder that has not confirmed that its daemon has stopped, unless that is this candidate. */
+    /**
+     * Returns the earlier holder that has not confirmed that its daemon has stopped, unless that holder is this
+     * candidate.
+     */
     Optional<String> unfenced() {
         return Optional.of(row.get(RUNNING)).filter(other -> !other.isEmpty() && !other.equals(name));
     }
@@ -150,29 +163,29 @@ final class ServiceLease {
         renew(Map.of(RUNNING, name, TIMELINE, timeline));
     }
 
-    /** Moves the deadline, or finds that the lease is lost. */
+    /** Renews the lease, which extends the deadline, or detects that the lease is lost. */
     void renew() throws IOException {
         renew(Map.of());
     }
 
     private void renew(Map<String, String> changes) throws IOException {
         long sentMillis = clockMillis.getAsLong();
-        // A lease that has lapsed stays lost: there may have been another holder in a part of the history that the
-        // group has lost.
+        // Never renew a lease that has already lapsed, because there may have been another holder in a part of the
+        // history that the group has lost.
         boolean isRenewed = isHeld() && write(ifSameValue(), changes) && isHeld();
         deadlineMillis = isRenewed ? sentMillis + holdMillis() : 0;
     }
 
     /**
-     * Stops holding the lease. If the daemon and the address are known to be gone, {@link #observe} releases it.
-     * Otherwise it must expire.
+     * Stops holding the lease. If the daemon and the address are known to be gone, the next {@link #observe} releases
+     * the lease. Otherwise the lease must expire.
      */
     void end(boolean isGone) {
         deadlineMillis = 0;
         mayRelease = isGone;
     }
 
-    /** Removes this candidate from the list. */
+    /** Removes this candidate from the service's list of candidates. */
     void withdraw() throws IOException {
         observe();
         table.commit(List.of(step("delete", candidateKey, Map.of())));
@@ -182,28 +195,31 @@ final class ServiceLease {
         return clockMillis.getAsLong() < deadlineMillis;
     }
 
-    /** When the daemon must be killed. */
+    /** Returns the time at which the daemon must be killed, unless the lease is renewed. */
     long deadlineMillis() {
         return deadlineMillis;
     }
 
-    /** The fencing token, which is greater than that of every earlier holder. */
+    /** Returns the fencing token, which is greater than the token of every earlier holder. */
     long token() {
         return token;
     }
 
-    /** The holder as last read; empty if there was none. */
+    /** Returns the name of the holder at the last read; empty if there was none. */
     String holder() {
         return row.get(HOLDER);
     }
 
-    /** The candidate that an operator wants to follow the current holder. */
+    /** Returns the candidate to which an operator has asked to move the service from its current holder, if any. */
     Optional<String> moveTarget() {
         return Optional.of(move.get("to"))
                 .filter(to -> !to.isEmpty() && move.get(CLAIM).equals(row.get(CLAIM)));
     }
 
-    /** Present while this candidate's node hands over: when it will stop waiting for that, and leave. */
+    /**
+     * Returns the time at which this candidate's node will stop waiting for the hand-over and leave. Empty unless the
+     * node is stopping.
+     */
     OptionalLong nodeStopsAtMillis() {
         return nodeStopsAtMillis;
     }
@@ -216,7 +232,10 @@ final class ServiceLease {
         return row.revision() == 0 ? 0 : Long.parseLong(row.get(LEASE_MILLIS));
     }
 
-    /** Not the revision, because a renewal with an unknown outcome may have changed that. */
+    /**
+     * Returns the condition that the row's value is unchanged. It does not compare the revision, because a renewal with
+     * an unknown outcome may have changed the revision.
+     */
     private Map<String, Object> ifSameValue() {
         return step("ifValue", holderKey, Map.of("text", text(row.fields())));
     }
@@ -227,7 +246,10 @@ final class ServiceLease {
         return commit(List.of(condition, step("put", holderKey, Map.of("text", text(fields)))));
     }
 
-    /** Each transaction also publishes this candidate's state, and reads the service's rows. */
+    /**
+     * Executes a transaction with the given steps, and returns false if a condition fails. Each transaction also
+     * publishes this candidate's state, and reads the service's rows.
+     */
     private boolean commit(List<Map<String, Object>> first) throws IOException {
         String status = text(Map.of(
                 "state", state.name().toLowerCase(Locale.ROOT),
@@ -250,7 +272,8 @@ final class ServiceLease {
         nodeStopsAtMillis = stopping.revision() == 0
                 ? OptionalLong.empty()
                 : OptionalLong.of(nodeStopsAtMillis.orElse(nowMillis + Long.parseLong(stopping.get("limitMillis"))));
-        // After an outage of the whole group, the old holder gets time to release the lease, so that it is not fenced.
+        // Also restart the lease timer after a long gap between reads. After an outage of the whole group, this gives
+        // the old holder time to release the lease, so that it is not fenced.
         if (newRow.revision() != row.revision() || nowMillis - receivedMillis > holdMillis()) {
             unchangedSinceMillis = nowMillis;
         }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import org.consort.spi.Blocking;
 
-/** One run of a check or a fence. It runs in the background, because the lease must be renewed meanwhile. */
+/**
+ * One run of a check or fence command. The command runs in the background, because the lease must be renewed in the
+ * meantime.
+ */
 final class ShellCommand implements AutoCloseable {
 
     private final Process process;
@@ -21,7 +24,7 @@ final class ShellCommand implements AutoCloseable {
         process.getOutputStream().close();
     }
 
-    /** Whether it has neither ended nor timed out. */
+    /** Returns true if the command has neither ended nor timed out. */
     boolean isPending() {
         return process.isAlive() && Uptime.millis() < deadlineMillis;
     }
@@ -30,17 +33,18 @@ final class ShellCommand implements AutoCloseable {
         return !process.isAlive() && process.exitValue() == 0;
     }
 
-    /** How it has ended, for a message. */
+    /** Describes how the command has ended, for use in a message. */
     String result() {
         return process.isAlive() ? "timed out" : "exited with code " + process.exitValue();
     }
 
-    /** Kills it unless it has ended. A fence that was given up must not hit a machine later. */
+    /** Kills the command unless it has ended. An abandoned fence command must not power off a machine later. */
     @Override
     public void close() throws IOException {
         if (process.isAlive()) {
             killTree(process);
-            // The tree lacks orphans, and children that were forked while it was listed. The process group has them.
+            // Also kill the process group, because the process tree misses orphans, and children that were forked while
+            // the tree was being listed.
             Process kill = new ProcessBuilder("sh", "-c", "kill -s KILL -- -" + process.pid())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();

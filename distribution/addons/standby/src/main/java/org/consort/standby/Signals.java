@@ -6,16 +6,16 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 
 /**
- * Java has no standard way to handle a signal. The compiler warns about every direct use of the one that it has (JEP
- * 260).
+ * Installs signal handlers. Java has no standard API for that, so this class uses {@code sun.misc.Signal} (JEP 260),
+ * through reflection because the compiler warns about every direct use.
  */
 final class Signals {
 
     private Signals() {}
 
     /**
-     * Runs the handler on another thread whenever this process gets the signal, unless it was started with the signal
-     * ignored.
+     * Runs the handler on another thread whenever this process receives the signal, unless the process was started with
+     * the signal ignored.
      */
     static void handle(String name, Runnable handler) {
         try {

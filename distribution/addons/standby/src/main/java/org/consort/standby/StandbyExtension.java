@@ -55,7 +55,7 @@ public final class StandbyExtension implements Extension {
                 StandbyExtension::items));
     }
 
-    /** The read is linearizable, so a node that is cut off never names a former holder. */
+    /** Lists the services with a linearizable read, so that a node that is cut off never shows a former holder. */
     private static Map<String, Map<String, Object>> items(Group group) {
         try (DatabaseSnapshot snapshot = Inventory.linearizable(group, Database::linearizableSnapshot)) {
             return services(group, snapshot).stream()
@@ -79,7 +79,7 @@ public final class StandbyExtension implements Extension {
     }
 
     private static Map<String, Double> measure(Group group, ToDoubleFunction<StandbyService> value) {
-        // A node that is cut off can't know, and has an alert of its own.
+        // Report nothing if this node is cut off. Its data may be stale, and a separate alert covers that condition.
         if (group.state() != Group.State.ACTIVE) {
             return Map.of();
         }

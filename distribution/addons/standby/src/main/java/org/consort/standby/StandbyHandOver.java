@@ -25,9 +25,10 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
 /**
- * Before this node stops, has the standby candidates that use it give up their services. They learn of it from the row
- * {@code stopping/NODE}, which they read in the same transaction as their lease. So none can start a daemon unnoticed.
- * See ADR 64, and the launcher's {@code HandOverPhase}. Thread-safe.
+ * Before this node stops, makes the standby candidates that use this node give up their services. The candidates are
+ * notified through the row {@code stopping/NODE}. They read that row in the same transaction as their lease, so no
+ * candidate can start a daemon without the hand-over noticing. See ADR 64, and the launcher's {@code HandOverPhase}.
+ * Thread-safe.
  */
 @Component(
         service = Function.class,
@@ -38,15 +39,24 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
 
     private static final String TABLE = StandbyService.TABLE;
 
-    /** A group that is blocked for longer has cost the holders their leases. */
+    /**
+     * How long the hand-over waits for a blocked group. If the group is blocked for longer, the holders have lost their
+     * leases anyway.
+     */
     private static final Duration BLOCKED_LIMIT = Duration.ofSeconds(5);
 
-    /** The row is for a node that is about to stop, so it need not outlast the hand-over by much. */
+    /**
+     * How long the row {@code stopping/NODE} outlives the hand-over's time limit. A short time is enough, because the
+     * node is about to stop.
+     */
     private static final Duration STOP_TIME = Duration.ofSeconds(30);
 
     private final Map<Group, Drain> drains = new ConcurrentHashMap<>();
 
-    /** Adds a group, and lets the candidates compete again after a restart. */
+    /**
+     * Adds a group, and deletes any row that marks this node as stopping, so that its candidates compete again after a
+     * restart.
+     */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(OpenGroup open) {
         Group group = open.group();
@@ -58,7 +68,7 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
         }
         Drain drain = new Drain(group, database);
         drains.put(group, drain);
-        // If this fails, the row expires.
+        // If the deletion fails, the row expires by itself.
         group.joined().thenRun(drain::undo);
     }
 
@@ -68,8 +78,8 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
     }
 
     /**
-     * Begins or continues the hand-over, which may take this long in all. Returns what it still waits for. One thread
-     * at a time.
+     * Begins or continues the hand-over, whose total duration is limited to {@code limit}. Returns what the hand-over
+     * still waits for, or empty if it is complete. Must be called by one thread at a time.
      */
     @Override
     public Optional<String> apply(Duration limit) {
@@ -102,12 +112,16 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
             }
         }
 
-        /** Returns the services that a candidate of this node may still run. */
+        /**
+         * Announces that this node is stopping, unless that has been done. Returns the services that a candidate of
+         * this node may still be running.
+         */
         List<String> advance(Duration limit) {
             if (isOutOfReach()) {
                 return List.of();
             }
-            // Before the rows are read, so that they include every claim that has missed the announcement.
+            // Check the announcement before reading the rows, so that the rows include every claim that was written
+            // before the announcement.
             boolean isAnnounced =
                     announcement != null && announcement.isDone() && !announcement.isCompletedExceptionally();
             try (DatabaseSnapshot rows = database.snapshot()) {
@@ -137,7 +151,7 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
             return nowNanos - blockedSinceNanos.orElse(nowNanos) > BLOCKED_LIMIT.toNanos();
         }
 
-        /** Each is {@code SERVICE/NAME}. */
+        /** Returns the candidates that use this node, each in the form {@code SERVICE/NAME}. */
         private List<String> candidates(DatabaseSnapshot rows) {
             return rows.scan(TABLE, KeyRange.prefix("candidate/"), Integer.MAX_VALUE).stream()
                     .filter(row -> node.equals(Json.parse(row.text()).get("node")))

@@ -53,7 +53,7 @@ final class StandbyHandlers {
                         .fields("to"));
     }
 
-    /** All services, sorted by name. */
+    /** Returns a description of each service, sorted by name. */
     static List<Map<String, Object>> services(ApiRequest request) throws InterruptedException {
         return read(request).stream().map(StandbyService::facts).toList();
     }

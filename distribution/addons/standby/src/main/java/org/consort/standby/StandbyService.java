@@ -20,7 +20,10 @@ record StandbyService(String name, String holder, String claim, Map<String, Map<
 
     static final String TABLE = "objects.standby";
 
-    /** All services, sorted by name. The function reads one revision of the table, whose quota limits the rows. */
+    /**
+     * Returns all services, sorted by name. The function must read a single revision of the table. The table's quota
+     * bounds the number of rows.
+     */
     static List<StandbyService> all(Function<KeyRange, List<Row>> table) {
         List<StandbyService> services = new ArrayList<>();
         rows(table, "holder/")
@@ -32,7 +35,7 @@ record StandbyService(String name, String holder, String claim, Map<String, Map<
         return services;
     }
 
-    /** The rows by the rest of their keys. */
+    /** Returns the parsed rows whose keys have the prefix, keyed by the rest of each key. */
     private static Map<String, Map<String, Object>> rows(Function<KeyRange, List<Row>> table, String prefix) {
         Map<String, Map<String, Object>> rows = new TreeMap<>();
         for (Row row : table.apply(KeyRange.prefix(prefix))) {
@@ -61,7 +64,7 @@ record StandbyService(String name, String holder, String claim, Map<String, Map<
         return field(holder, "state").matches("starting|active|stopping");
     }
 
-    /** The item of the list {@code standby}. */
+    /** Returns this service's item in the inventory list {@code standby}. */
     Map<String, Object> item() {
         return Map.of(
                 "state",

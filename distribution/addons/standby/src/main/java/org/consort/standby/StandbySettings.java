@@ -20,7 +20,10 @@ record StandbySettings(
 
     private static final long MIN_LEASE_MILLIS = 6000;
 
-    /** A candidate waits this long for a holder that the group may have forgotten. All versions must agree on it. */
+    /**
+     * The maximum length of a lease. A candidate waits this long for an earlier holder whose record the group may have
+     * lost, so all versions of Consort must use the same value.
+     */
     static final long MAX_LEASE_MILLIS = 15_000;
 
     /** Parses a command line. Throws {@link IllegalArgumentException} with a message for the user. */
@@ -68,7 +71,10 @@ record StandbySettings(
         }
     }
 
-    /** An unset variable in a script must not become a fence that always succeeds. */
+    /**
+     * Returns the value of an option, and rejects a blank value. An unset variable in a script must not turn into an
+     * empty fence command, which would always succeed.
+     */
     private static Optional<String> text(CommandLine line, String option) {
         if (line.values(option).size() > 1 || line.values(option).stream().anyMatch(String::isBlank)) {
             throw new IllegalArgumentException(option + " requires exactly one value that is not empty");

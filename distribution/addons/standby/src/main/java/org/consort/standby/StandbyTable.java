@@ -16,12 +16,16 @@ import org.consort.commands.Json;
 import org.consort.commands.Problem;
 
 /**
- * The table of the standby services, through the API of one node. After an {@link IOException}, a request may or may
- * not be executed, and can be repeated. A {@link CommandException} needs an operator.
+ * Accesses the table of the standby services through the HTTP API of one node. After an {@link IOException}, the
+ * outcome of a request is unknown, and the request can be retried. A {@link CommandException} means that an operator
+ * must fix the problem.
  */
 final class StandbyTable {
 
-    /** Only operators can write to a table with this prefix, and it has room even if the database is full. */
+    /**
+     * The table's name. Only operators can write to a table with the prefix {@code objects.}, and such a table accepts
+     * writes even if the database is full.
+     */
     private static final String NAME = "objects.standby";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -29,7 +33,9 @@ final class StandbyTable {
     private final Endpoint node;
     private final String group;
 
-    /** A row with a JSON object. A missing row has revision 0, and a missing field is empty. */
+    /**
+     * A row whose value is a JSON object. A missing row has revision 0, and a missing field reads as an empty string.
+     */
     record Row(long revision, Map<String, Object> fields) {
 
         String get(String field) {
@@ -56,9 +62,9 @@ final class StandbyTable {
     }
 
     /**
-     * The timeline of the group's history, which changes whenever acknowledged writes may have been lost. Empty until
-     * the node has joined, or has been joined: a node without its seeds or its disk may have bootstrapped a second
-     * group.
+     * Returns the group's timeline, which changes whenever acknowledged writes may have been lost. Returns empty until
+     * the node has joined other members or another member has joined it, because a node that has lost its seeds or its
+     * disk may have bootstrapped a second group.
      */
     Optional<String> timeline() throws IOException {
         if (!(send("GET", "/" + group, Map.of()).get("view") instanceof Map<?, ?> view)) {
@@ -92,14 +98,14 @@ final class StandbyTable {
         return Optional.of(rows);
     }
 
-    /** A step of a transaction, as {@code docs/reference/http.md} describes it. */
+    /** Returns a step of a transaction, in the format that {@code docs/reference/http.md} describes. */
     static Map<String, Object> step(String verb, String key, Map<String, ?> arguments) {
         Map<String, Object> step = new HashMap<>(arguments);
         step.putAll(Map.of("do", verb, "table", NAME, "key", key));
         return step;
     }
 
-    /** The value of a row. Equal fields give equal values. */
+    /** Encodes fields as the value of a row. Equal fields always give the same text. */
     static String text(Map<String, ?> fields) {
         return new String(Json.write(new TreeMap<>(fields)), StandardCharsets.UTF_8);
     }

@@ -5,12 +5,15 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The clock that the JVM shares with the guard. Nobody can set it, and it also runs while the machine is suspended. */
+/**
+ * The clock that the JVM shares with the guard process. It cannot be adjusted, and it keeps running while the machine
+ * is suspended.
+ */
 final class Uptime {
 
     private Uptime() {}
 
-    /** The time since the machine has booted, in steps of 10 ms. */
+    /** Returns the time since the machine booted, with a resolution of 10 ms. */
     static long millis() {
         try {
             String text = Files.readString(Path.of("/proc/uptime"));

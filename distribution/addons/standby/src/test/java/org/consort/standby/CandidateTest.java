@@ -27,8 +27,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Real guards and daemons, which need Linux with PID namespaces. {@code .ci/outside standby} adds addresses and network
- * faults.
+ * Tests candidates with real guards and daemons, which requires Linux with PID namespaces. {@code .ci/outside standby}
+ * additionally tests addresses and network faults.
  */
 @Tag("full")
 class CandidateTest {
@@ -55,7 +55,10 @@ class CandidateTest {
         }
     }
 
-    /** Writes the row of a service that has run before, so that no test waits for a lease. */
+    /**
+     * Writes the row of a service that has run before and was released, so that no test has to wait for a lease to
+     * expire.
+     */
     private void released(String unfenced) {
         String row = StandbyTable.text(Map.of(
                 "leaseMillis",
@@ -184,7 +187,9 @@ class CandidateTest {
         assertEquals(Optional.empty(), patient.poll(false));
     }
 
-    /** {@code .ci/outside standby} has the renewals of a whole day. */
+    /**
+     * This is a short version of the test. {@code .ci/outside standby} runs as many renewals as a whole day would have.
+     */
     @Test
     void guard_memory_does_not_grow_with_the_number_of_lease_renewals() throws Exception {
         Guard guard = guard();
@@ -251,7 +256,7 @@ class CandidateTest {
 
         fence.close();
 
-        // A zombie counts as alive, but has no command.
+        // Check the command instead of isAlive(), because a zombie counts as alive but has no command.
         Await.until("the orphan is dead", () -> orphan.info().command().isEmpty());
     }
 

@@ -14,7 +14,7 @@ import org.consort.commands.LocalEndpoint;
 import org.consort.commands.NodeServices;
 import org.consort.internal.osgi.OpenGroup;
 
-/** Takes the launcher's place. */
+/** Test helpers that replace the launcher: they parse command lines and connect to a node. */
 final class Fixture {
 
     private Fixture() {}
@@ -32,7 +32,7 @@ final class Fixture {
         return new LocalEndpoint(services, () -> false);
     }
 
-    /** Runs a command, and returns its output with single spaces. */
+    /** Runs a command, and returns its output with each run of whitespace collapsed to one space. */
     static String run(Endpoint node, String command) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new CommandRunner(CommandCatalogue.onClassPath(), List.of(command.split(" ")), "")

@@ -21,7 +21,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Candidates with a virtual clock, on a real database. In each test, {@code a} has just started its daemon. */
+/**
+ * Tests the leases of candidates with a virtual clock and a real database. At the start of each test, candidate
+ * {@code a} has just started its daemon.
+ */
 class ServiceLeaseTest {
 
     private static final String TABLE = "objects.standby";

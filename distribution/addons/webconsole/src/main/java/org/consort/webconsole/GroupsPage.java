@@ -82,7 +82,8 @@ public final class GroupsPage extends AbstractServlet {
 
     private String row(Group group) {
         String name = Encode.forHtml(group.name());
-        // An active group has something to report, too, for example another group of the same name.
+        // Show the detail in every state, because an active group can have a problem too, for example another group
+        // with the same name.
         String state = group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail());
         boolean isHealthy = group.status().isHealthy();
         String configure = pid(group)

@@ -8,11 +8,11 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.servlet.context.ServletContextHelper;
 
 /**
- * Requires one of the node's tokens with the role {@code operate} for the Felix Web Console, on any address, because
- * its users can install bundles and so run code as the user of this process. The access filter of Consort's HTTP server
- * has already checked the token, and passes on the name and the role of its holder. Without that filter, nobody gets
- * access. The launcher makes the console wait for this provider, so that the console's default user {@code admin} is
- * never accepted.
+ * Requires one of the node's tokens with the role {@code operate} for the Felix Web Console. The token is required on
+ * every address, because the console's users can install bundles and thereby run code as the user of this process. The
+ * access filter of Consort's HTTP server has already checked the token, and passes on the name and the role of the
+ * token's holder. Without that filter, nobody gets access. The launcher makes the console wait for this provider, so
+ * that the console's default user {@code admin} is never accepted.
  */
 @Component(service = SecurityProvider.class, property = SecurityProvider.PROPERTY_ID + "=consort")
 public final class TokenHolders implements SecurityProvider {
@@ -27,13 +27,13 @@ public final class TokenHolders implements SecurityProvider {
         return holder;
     }
 
-    /** Anyone who is let in has all permissions. */
+    /** Always returns true, because every authenticated user has all permissions. */
     @Override
     public boolean authorize(Object user, String role) {
         return true;
     }
 
-    /** There is no session to end; the console makes the browser forget the password. */
+    /** Does nothing, because there is no session to end. The console itself makes the browser forget the password. */
     @Override
     public void logout(HttpServletRequest request, HttpServletResponse response) {}
 }

@@ -122,7 +122,7 @@ public final class BackupCommands {
                 ? path(line.value("--to").orElseThrow())
                 : logInHome(checkGroup(line.value("--group").orElse(own)));
         PrivateDirectory.create(log);
-        // Listing the files locks the directory.
+        // Listing the files also locks the directory, so that no node can use it during the restore.
         try (Disk disk = new JvmDisk(log)) {
             if (!disk.names().stream().allMatch("lock"::equals)) {
                 throw new IOException(log + " is not empty, so nothing was restored: move the directory away first");
@@ -230,7 +230,10 @@ public final class BackupCommands {
         writtenBytes.addAndGet(json.length());
     }
 
-    /** Writes a backup that only this user can read. It gets its name when it is on disk and verified. */
+    /**
+     * Writes a backup that only the current user can read. The file gets its final name only after it has been flushed
+     * to disk and verified.
+     */
     private SavedState create(Path file, SnapshotFile.Content content) throws IOException {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " already exists: choose another name");

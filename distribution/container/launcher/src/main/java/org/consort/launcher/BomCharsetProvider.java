@@ -13,8 +13,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Provides UTF-8 that skips a byte order mark. The name of a charset is the only way to tell File Install how to read a
- * file.
+ * Provides a UTF-8 charset that skips a byte order mark. It is needed because a charset name is the only way to control
+ * how Felix File Install reads a file.
  */
 public final class BomCharsetProvider extends CharsetProvider {
 

@@ -27,7 +27,7 @@ import org.osgi.framework.startlevel.FrameworkStartLevel;
  */
 final class BundleFolder {
 
-    /** The end of a file's name, as in {@code consort-host-0.1.0.jar}. */
+    /** Matches the version at the end of a file name, as in {@code consort-host-0.1.0.jar}. */
     private static final Pattern VERSION = Pattern.compile("-([0-9][^/]*)\\.jar$");
 
     private final Path folder;
@@ -39,8 +39,8 @@ final class BundleFolder {
     }
 
     /**
-     * Installs and starts the bundles of all levels up to this one. Uninstalls, at any level, bundles that are no
-     * longer in the folder.
+     * Installs and starts the bundles of all start levels up to {@code level}. Also uninstalls the bundles, of any
+     * level, that are no longer in the folder.
      */
     void synchronize(int level) throws IOException, BundleException {
         Map<String, Bundle> known = new HashMap<>();
@@ -52,7 +52,7 @@ final class BundleFolder {
         Map<Path, Integer> wanted = wanted();
         Set<String> locations = new HashSet<>();
         wanted.keySet().forEach(jar -> locations.add(location(jar)));
-        // This comes first: a jar that was only moved is the same bundle, which can't be installed twice.
+        // Uninstall first. A jar that was only moved is still the same bundle, and a bundle cannot be installed twice.
         for (Bundle bundle : known.values()) {
             if (!locations.contains(bundle.getLocation())) {
                 bundle.uninstall();
@@ -65,7 +65,10 @@ final class BundleFolder {
         }
     }
 
-    /** The jars with their levels. If a newer version was unpacked over an older one, only the newer jars. */
+    /**
+     * Returns the jars to install, with their start levels. If a newer version was unpacked over an older one, only the
+     * newer jars are included.
+     */
     private Map<Path, Integer> wanted() throws IOException {
         Map<String, Path> newest = new LinkedHashMap<>();
         for (Path level : list(folder)) {
@@ -101,7 +104,8 @@ final class BundleFolder {
     }
 
     private void install(Path jar, int level, @Nullable Bundle present) throws IOException, BundleException {
-        // Sets the level before the installation where possible, since each later change of it writes a file.
+        // Set the start level before installing the bundle where possible, because each later change of a bundle's
+        // level writes a file.
         context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION)
                 .adapt(FrameworkStartLevel.class)
                 .setInitialBundleStartLevel(level);

@@ -11,7 +11,10 @@ final class ConfigurationCache {
 
     private static final String FROM_FILE = "felix.fileinstall.filename=";
 
-    /** The deployer writes these again when the node has joined, if the group still has the feature. */
+    /**
+     * Marks a configuration that belongs to a feature. The deployer writes such a configuration again after the node
+     * has joined, if the group still has the feature.
+     */
     private static final String FROM_FEATURE = ".consort.feature.group=";
 
     /** The HTTP API writes this configuration once its access check is in place. A killed process leaves it behind. */
@@ -20,9 +23,10 @@ final class ConfigurationCache {
     private ConfigurationCache() {}
 
     /**
-     * Deletes those that came from files, which File Install reads again. Otherwise they would be in force until then,
-     * and forever if the file is gone or invalid. Also deletes those of features, and that of Felix HTTP, which would
-     * open a port without an access check. Call it when the home is locked, and before bundles start.
+     * Deletes the cached configurations that are recreated from other sources. Configurations from files are deleted
+     * because they would otherwise apply until File Install reads the files again, and forever if a file is gone or
+     * invalid. The configurations of features are deleted too, as is the configuration of Felix HTTP, which would open
+     * a port without an access check. Call this method while the home is locked, and before any bundle starts.
      */
     static void dropDerived(Path bundleCache) throws IOException {
         try (Stream<Path> bundles = Files.list(bundleCache)) {

@@ -25,7 +25,8 @@ import org.osgi.framework.launch.FrameworkFactory;
 public final class Container {
 
     /**
-     * A node waits five seconds for its groups to agree on a view without it. Transports and logs need some time more.
+     * How long to wait for the framework to stop. A node waits five seconds for its groups to agree on a view without
+     * it, and transports and logs need some additional time.
      */
     private static final long STOP_MILLIS = 15_000;
 
@@ -35,12 +36,16 @@ public final class Container {
         this.home = home;
     }
 
-    /** The system properties {@code consort.base} and {@code consort.home} name the distribution and the home. */
+    /**
+     * Runs a container. The system properties {@code consort.base} and {@code consort.home} name the distribution and
+     * the home.
+     */
     public static void main(String[] arguments) throws BundleException, InterruptedException {
         try {
             ContainerHome home = ContainerHome.fromSystemProperties();
             home.createFolders();
-            // Felix tries to lock its cache, but continues if another process has the lock.
+            // Use a separate lock file. Felix tries to lock its cache, but continues even if another process has that
+            // lock.
             try (FileChannel lock = FileChannel.open(
                     home.folder().resolve("run/container.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
                 if (lock.tryLock() == null) {
@@ -54,7 +59,7 @@ public final class Container {
         }
     }
 
-    /** Runs until the framework stops, by a signal or a command of the shell. */
+    /** Starts the framework, and returns the exit code when a signal or a shell command has stopped it. */
     int run() throws IOException, BundleException, InterruptedException {
         long began = System.nanoTime();
         Map<String, String> settings = home.frameworkSettings();
@@ -98,8 +103,8 @@ public final class Container {
     }
 
     /**
-     * Answers probes until the HTTP server opens. That server first closes the {@link Closeable} service with the
-     * property {@code consort.http=early}.
+     * Starts a temporary server that answers health probes until the HTTP server opens. To free the port, the HTTP
+     * server first closes the {@link Closeable} service with the property {@code consort.http=early}.
      */
     private void answerProbes(BundleContext context) {
         Path configuration = home.etc().resolve("org.consort.http.cfg");
@@ -122,11 +127,11 @@ public final class Container {
     }
 
     /**
-     * The deployer installs the bundles of features again when the node has joined. Until it has started, nothing would
-     * keep the container's bundles from being wired to them.
+     * Uninstalls the bundles of all features. The deployer installs them again after the node has joined. If they
+     * stayed installed, the container's own bundles could be wired to them before the deployer has started.
      */
     private static void uninstallFeatures(BundleContext context) throws BundleException, IOException {
-        // Of several copies of one jar, the last one was in use.
+        // Visit the newest bundles first, because of several copies of one jar, the last one installed was in use.
         for (Bundle bundle : Stream.of(context.getBundles())
                 .sorted(Comparator.reverseOrder())
                 .toList()) {
@@ -153,7 +158,8 @@ public final class Container {
     }
 
     private void writePid() throws IOException {
-        // Clients would take the socket of a killed container for that of this process.
+        // Delete a socket that a killed container has left behind, because clients would mistake it for this process's
+        // socket.
         Files.deleteIfExists(home.socket());
         Files.writeString(home.pidFile(), ProcessHandle.current().pid() + System.lineSeparator());
     }

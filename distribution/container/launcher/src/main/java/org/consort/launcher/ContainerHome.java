@@ -13,8 +13,8 @@ import org.consort.launcher.client.TextFile;
  * The folders of one container.
  *
  * @param base the distribution: {@code bundles/}, {@code lib/}
- * @param folder with the container's own files: {@code etc/}, {@code deploy/}, {@code log/}, {@code run/},
- *     {@code cache/}
+ * @param folder the home, which holds the container's own files: {@code etc/}, {@code deploy/}, {@code log/},
+ *     {@code run/}, {@code cache/}
  */
 record ContainerHome(Path base, Path folder) {
 
@@ -46,7 +46,7 @@ record ContainerHome(Path base, Path folder) {
         HomeFolders.create(folder);
     }
 
-    /** The settings of the framework: the built-in ones, then those of {@code etc/container.properties}. */
+    /** Returns the settings of the framework: the built-in defaults, overridden by {@code etc/container.properties}. */
     Map<String, String> frameworkSettings() throws IOException {
         Map<String, String> settings = new TreeMap<>();
         settings.put("consort.base", base.toString());

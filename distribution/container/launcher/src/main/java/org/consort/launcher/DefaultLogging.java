@@ -23,10 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * The logging of a container whose {@code etc} has no {@code logback.xml}. Consort logs from INFO on, other libraries
- * from WARN on, to {@code log/consort.log} (ten files of 10 MB) and to the console. In the background, only errors go
- * to the console, because nothing truncates the file that it is redirected to. Reading the same configuration from a
- * file would take a tenth of the startup time.
+ * Configures the logging of a container whose {@code etc} has no {@code logback.xml}. Consort logs at level INFO and
+ * above, and other libraries at WARN and above, to {@code log/consort.log} (ten files of 10 MB) and to the console. In
+ * the background, only errors go to the console, because nothing truncates the file to which the console is redirected.
+ * Reading the same configuration from a file would take a tenth of the startup time.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class DefaultLogging extends ContextAwareBase implements Configurator {
@@ -73,7 +73,8 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(getContext());
         size.setMaxFileSize(new FileSize(FILE_BYTES));
-        // By default, the size is looked at once a minute, in which a fault in a loop can fill the disk.
+        // By default, the file size is checked only once a minute, which is long enough for an error in a loop to fill
+        // the disk.
         size.setCheckIncrement(Duration.buildByMilliseconds(SIZE_CHECK_MILLIS));
         size.start();
         file.setRollingPolicy(rolling);
@@ -82,8 +83,8 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
     }
 
     /**
-     * The HTTP server logs a stack trace for each client that disconnects before it has its response. So every user of
-     * the machine could fill the disk.
+     * Drops the stack trace that the HTTP server logs for each client that disconnects before it has received its
+     * response. Otherwise any user of the machine could fill the disk.
      */
     private static final class DisconnectedClients extends Filter<ILoggingEvent> {
         @Override

@@ -11,13 +11,13 @@ import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 
 /**
- * Installs and starts the bundles of start levels above the initial one. They take as long to start as all others
- * together, and are not needed before the groups have formed. This is a {@link Runnable} service with the property
- * {@code consort.start=late}; the component that knows when the groups have formed runs it.
+ * Installs and starts the bundles of start levels above the initial one. These bundles take as long to start as all
+ * other bundles together, and are not needed before the groups have formed. This is a {@link Runnable} service with the
+ * property {@code consort.start=late}; a component runs it once the groups have formed.
  */
 final class DeferredBundles implements Runnable {
 
-    /** Above the levels of all bundles. */
+    /** A start level that is higher than the levels of all bundles. */
     private static final int LAST_LEVEL = 99;
 
     /** Installs the bundles of all levels up to a given one. */
@@ -47,8 +47,8 @@ final class DeferredBundles implements Runnable {
     }
 
     /**
-     * Starts the bundles, and returns when they have started. Later calls wait for the first, and do nothing. Any
-     * thread.
+     * Starts the bundles, and returns when they have started. Later calls wait for the first call to finish, and then
+     * do nothing. May be called on any thread.
      */
     @Override
     public void run() {

@@ -21,11 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first phase of a planned stop, in which bundles move their work to other nodes. All bundles still run.
+ * The first phase of a planned stop, in which bundles move their work to other nodes. All bundles are still running
+ * during this phase.
  *
- * <p>A bundle takes part with a service {@code Function<Duration, Optional<String>>} that has the property
- * {@code consort.handover=true}. It is called again and again with the time limit of the whole phase, does not block,
- * and returns what it still waits for. The launcher shares only the JDK's types with bundles.
+ * <p>A bundle takes part by registering a service {@code Function<Duration, Optional<String>>} that has the property
+ * {@code consort.handover=true}. The function is called repeatedly with the time limit of the whole phase. It must not
+ * block, and returns a description of what it is still waiting for. The service has this generic type because the
+ * launcher shares only the JDK's types with bundles.
  */
 final class HandOverPhase {
 
@@ -39,7 +41,11 @@ final class HandOverPhase {
     private final Duration limit;
     private final Set<ServiceReference<?>> failed = new HashSet<>();
 
-    /** @throws IllegalArgumentException if the time limit is invalid */
+    /**
+     * Reads the time limit, and deletes the hand-over files of an earlier run.
+     *
+     * @throws IllegalArgumentException if the time limit is invalid
+     */
     HandOverPhase(BundleContext context, Path home) throws IOException {
         String millis = Objects.requireNonNullElse(context.getProperty(LIMIT_PROPERTY), "90000")
                 .strip();
@@ -54,7 +60,7 @@ final class HandOverPhase {
         Files.deleteIfExists(home.resolve(HandOver.PROGRESS_FILE));
     }
 
-    /** Returns when nothing is left to hand over, or after the time limit. */
+    /** Runs the hand-over. Returns when nothing is left to hand over, or after the time limit. */
     void run() {
         long beganNanos = System.nanoTime();
         long reportAtNanos = beganNanos + REPORT_NANOS / 4;
@@ -93,10 +99,13 @@ final class HandOverPhase {
         }
     }
 
-    /** The failure of one part must not cut the others short. */
+    /**
+     * Calls one bundle's hand-over function. A function that throws is logged and skipped from then on, so that it does
+     * not abort the hand-over of the other bundles.
+     */
     private Optional<String> advance(ServiceReference<?> reference) {
         try {
-            @SuppressWarnings("unchecked") // The contract of the property.
+            @SuppressWarnings("unchecked") // A service with the property consort.handover has this type by contract.
             var part = (Function<Duration, Optional<String>>) context.getService(reference);
             return part == null || failed.contains(reference) ? Optional.empty() : part.apply(limit);
         } catch (RuntimeException e) {
@@ -108,7 +117,7 @@ final class HandOverPhase {
 
     private void report(String waiting, long leftSeconds) {
         try {
-            // Rounded, so that the text changes only now and then.
+            // Round the remaining time up to 10 seconds, so that the text changes only occasionally.
             Files.writeString(
                     home.resolve(HandOver.PROGRESS_FILE),
                     "handing over " + waiting + " (at most " + (leftSeconds / 10 + 1) * 10 + " s more)\n");

@@ -15,15 +15,15 @@ import org.osgi.util.tracker.ServiceTracker;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects OSGi's log service and SLF4J. What bundles log to the log service goes to SLF4J, and so to the log file.
- * Errors logged to SLF4J go to the log service, where {@code status} and other commands find them. The logging classes
- * are on the class path, because they load several times as fast there.
+ * Connects OSGi's log service and SLF4J. Messages that bundles log to the log service go to SLF4J, and so to the log
+ * file. Errors logged to SLF4J go to the log service, where {@code status} and other commands find them. The logging
+ * classes are on the class path, because they load several times as fast there.
  */
 final class LogBridge extends AppenderBase<ILoggingEvent> {
 
     /**
-     * Prefix of the loggers of the framework. Other entries of the system bundle are from this class, and are not
-     * passed on.
+     * The prefix of the framework's own logger names. All other log entries of the system bundle were written by this
+     * class, and are not forwarded back to SLF4J.
      */
     private static final String EVENTS = "Events.";
 
@@ -45,7 +45,7 @@ final class LogBridge extends AppenderBase<ILoggingEvent> {
         };
     }
 
-    /** Connects the two, until the process ends. */
+    /** Connects the log service and SLF4J until the process ends. */
     void open() {
         readers.open();
         services.open();

@@ -18,9 +18,9 @@ import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.TextFile;
 
 /**
- * Answers probes at the address of the HTTP server until that server opens, which is late in the startup. The answers
- * are that the process is live and that it is not ready, for which no credentials are needed. A single thread serves
- * all clients without blocking.
+ * Answers health probes at the address of the HTTP server until that server opens, which is late in the startup. It
+ * reports that the process is live but not ready, and requires no credentials. A single thread serves all clients
+ * without blocking.
  */
 final class StartupServer implements Closeable {
 
@@ -36,7 +36,7 @@ final class StartupServer implements Closeable {
     private final Thread thread = new Thread(this::serveAll, "consort-startup-server");
     private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
 
-    /** The oldest first. */
+    /** The open client connections, oldest first. */
     private final Queue<SocketChannel> clients = new ArrayDeque<>();
 
     /** Uses the address that {@code org.consort.http.cfg} configures. */
@@ -44,7 +44,10 @@ final class StartupServer implements Closeable {
         this.configuration = configuration;
     }
 
-    /** Opens the port, soon after this returns. If the port is not available, the HTTP server will report that. */
+    /**
+     * Opens the port asynchronously, shortly after this method returns. If the port is not available, the HTTP server
+     * reports that later.
+     */
     void open() {
         thread.setDaemon(true);
         thread.start();
@@ -65,7 +68,7 @@ final class StartupServer implements Closeable {
         try (Selector selector = Selector.open();
                 ServerSocketChannel listener = ServerSocketChannel.open()) {
             listener.bind(address()).configureBlocking(false).register(selector, SelectionKey.OP_ACCEPT);
-            // If the file is deleted, no HTTP server will open.
+            // Stop if the configuration file is deleted, because no HTTP server will then open and close this server.
             while (!thread.isInterrupted() && Files.exists(configuration)) {
                 selector.select(this::serve, POLL_MILLIS);
             }
@@ -100,7 +103,10 @@ final class StartupServer implements Closeable {
         }
     }
 
-    /** The oldest connection makes room, so that idle ones can't keep a probe out. */
+    /**
+     * Accepts a client. At the connection limit, closes the oldest connection, so that idle connections cannot lock out
+     * a probe.
+     */
     private void admit(SocketChannel client, Selector selector) throws IOException {
         clients.removeIf(each -> !each.isOpen());
         if (clients.size() == MOST_CLIENTS) {
@@ -111,8 +117,9 @@ final class StartupServer implements Closeable {
     }
 
     /**
-     * The first read returns the whole request line, at least of a probe. The rest of the request is read too:
-     * otherwise the connection would be reset, and the response might be lost.
+     * Answers a request after the first read, which contains the whole request line at least for a probe. The rest of
+     * the request is read and discarded, because otherwise the connection would be reset and the response might be
+     * lost.
      */
     private void answer(SelectionKey key, SocketChannel client) throws IOException {
         try {

@@ -58,7 +58,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes of a durable group in this JVM, with a database and a model that throws on every entry. */
+/**
+ * Tests backup, restore and log export with a durable group in this JVM. The group has a database, and a model that
+ * throws on every entry.
+ */
 class BackupCommandsTest {
     private static final Key KEY = Key.of("k");
 
@@ -169,7 +172,8 @@ class BackupCommandsTest {
         Group other = start("other", address());
         other.joined().join();
         assertEquals("saved", value(other.get(Database.class)));
-        // The second node gets a vote by itself, but perhaps has none yet.
+        // The second node becomes a voter automatically, but may not be one yet, so add it explicitly before removing
+        // it.
         group.admin().changeVoters(Set.of(), Set.of("other")).join();
         group.admin().changeVoters(Set.of("other"), Set.of()).join();
         other.leave().join();

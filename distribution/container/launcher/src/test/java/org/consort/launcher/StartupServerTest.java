@@ -19,7 +19,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Probes are answered before the HTTP server opens, and the server can then use the port. */
+/**
+ * Tests that health probes are answered before the HTTP server opens, and that the HTTP server can then use the port.
+ */
 class StartupServerTest {
 
     private static final int TIMEOUT_MILLIS = 20_000;
@@ -34,7 +36,10 @@ class StartupServerTest {
         return socket;
     }
 
-    /** A connection that the server has not accepted yet is reset. */
+    /**
+     * Waits until the server closes the connection. A reset also counts, because a connection that the server has not
+     * accepted yet is reset.
+     */
     private static void awaitEnd(Socket client) throws IOException {
         try {
             assertEquals(-1, client.getInputStream().read());
@@ -59,7 +64,7 @@ class StartupServerTest {
         return startupServer;
     }
 
-    /** Retries, because the port opens only after some time. */
+    /** Connects to the port, and retries because the server opens the port asynchronously. */
     private static Socket connect(int port) throws IOException {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS);
         while (true) {

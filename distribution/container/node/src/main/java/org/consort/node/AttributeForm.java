@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 import org.osgi.service.metatype.AttributeDefinition;
 
 /**
- * One field of a form: text, or a list of texts.
+ * One field of a configuration form, which holds a string or a list of strings.
  *
- * @param key in the configuration
+ * @param key the key in the configuration
  * @param name the display name
- * @param description what it does, in a sentence
- * @param byDefault the value that counts if none is given; empty if there is none
- * @param isList whether it takes several
- * @param options what can be chosen from, in this order, with a name for each; empty for free text
+ * @param description a sentence that explains the setting
+ * @param byDefault the value that applies if none is given; empty if there is no default
+ * @param isList whether the field takes several values
+ * @param options the values to choose from, in display order, each mapped to its label; empty for free text
  */
 record AttributeForm(
         String key,
@@ -24,17 +24,17 @@ record AttributeForm(
         Map<String, String> options)
         implements AttributeDefinition {
 
-    /** Free text. */
+    /** Returns a field for free text. */
     static AttributeForm text(String key, String name, String description) {
         return new AttributeForm(key, name, description, Optional.empty(), false, Map.of());
     }
 
-    /** A list of texts. */
+    /** Returns a field for a list of strings. */
     static AttributeForm list(String key, String name, String description) {
         return new AttributeForm(key, name, description, Optional.empty(), true, Map.of());
     }
 
-    /** A choice among options; the first is the default. */
+    /** Returns a field with a choice among options. The first option is the default. */
     static AttributeForm choice(String key, String name, String description, Map<String, String> options) {
         return new AttributeForm(
                 key, name, description, Optional.of(options.keySet().iterator().next()), false, options);
@@ -75,7 +75,7 @@ record AttributeForm(
         return options.isEmpty() ? null : options.values().toArray(String[]::new);
     }
 
-    /** The component that gets the configuration says what is wrong with it. */
+    /** Performs no validation. The component that receives the configuration reports invalid values. */
     @Override
     public @Nullable String validate(String value) {
         return null;

@@ -17,13 +17,14 @@ import org.osgi.framework.ServiceRegistration;
 
 /**
  * Gives each bundle its own {@link GroupClient}s, and closes them when the bundle has released all services of the
- * node. The framework releases them when the bundle stops, or fails to start. Thread-safe.
+ * node. The framework releases a bundle's services when the bundle stops, or fails to start. Thread-safe.
  */
 final class BundleClients {
 
     /**
-     * A bundle with the value {@code node} holds things for others. For example, the locks of HTTP clients must survive
-     * a restart of the server.
+     * The manifest header with which a bundle opts out of having its own clients. With the value {@code node}, the
+     * bundle's locks and other resources belong to the node, because the bundle holds them on behalf of others. For
+     * example, the locks of HTTP clients must survive a restart of the HTTP server.
      */
     private static final String HEADER = "Consort-Holds";
 
@@ -35,8 +36,8 @@ final class BundleClients {
     }
 
     /**
-     * Returns a service. Its object is made for each bundle, from the function that gives that bundle's facade of a
-     * group.
+     * Returns a service factory that creates one service object per bundle. {@code create} builds the object from a
+     * function that maps a group to that bundle's facade of the group.
      */
     ServiceFactory<Object> service(Function<UnaryOperator<Group>, Object> create) {
         return new ServiceFactory<>() {
@@ -55,12 +56,15 @@ final class BundleClients {
         };
     }
 
-    /** Returns the service of a model, whose package the host does not import. */
+    /** Returns the service factory for a model's API, whose package the host does not import. */
     ServiceFactory<Object> model(Group group, Class<?> type) {
         return new ExtenderFactory(service(facade -> facade.apply(group).get(type)));
     }
 
-    /** The node is about to leave this group. That ends the holds of all bundles, within one grace period. */
+    /**
+     * Forgets all bundles' clients of a group that the node is about to leave. Leaving releases the resources of all
+     * bundles together, within one grace period.
+     */
     synchronized void leaving(Group group) {
         users.values().forEach(user -> user.clients.remove(group));
     }
@@ -80,7 +84,10 @@ final class BundleClients {
         return Map.copyOf(user.clients);
     }
 
-    /** Waits if it can, so that the bundle's next version can register the same receivers and handlers. */
+    /**
+     * Closes the clients and, if this thread may block, waits until they are closed, so that the bundle's next version
+     * can register the same receivers and handlers.
+     */
     private void close(Map<Group, GroupClient> clients) {
         Map<Group, CompletableFuture<Void>> closed = new HashMap<>();
         clients.forEach((group, client) -> closed.put(group, client.close()));

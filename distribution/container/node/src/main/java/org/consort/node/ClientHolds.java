@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The resources to release when a {@link GroupClient} ends. Those that are added later are released at once.
- * Thread-safe.
+ * The resources to release when a {@link GroupClient} ends. A resource that is added after the end is released
+ * immediately. Thread-safe.
  */
 final class ClientHolds {
 
@@ -43,8 +43,8 @@ final class ClientHolds {
     private final Map<Object, Runnable> releases = new ConcurrentHashMap<>();
 
     /**
-     * Nothing reports the end of a claim, a snapshot or a communicator, so they are checked whenever their number has
-     * doubled.
+     * The resources whose end is not reported: queue claims, snapshots and communicators. Each has a test of whether it
+     * is still held, and all are polled whenever their number has doubled.
      */
     private final Map<Registration, BooleanSupplier> unwatched = new ConcurrentHashMap<>();
 
@@ -60,10 +60,11 @@ final class ClientHolds {
         return hasEnded;
     }
 
-    /** Runs an action at the end, unless the registration is closed first. */
+    /** Runs an action when the client ends, unless the returned registration is closed first. */
     Registration atEnd(Runnable release) {
         Object key = new Object();
-        // In this order, either this call sees the end, or the end sees this call.
+        // Add the action before checking the flag. Then either this call sees that the client has ended, or end() sees
+        // the action.
         releases.put(key, release);
         if (hasEnded) {
             release(key);
@@ -71,7 +72,7 @@ final class ClientHolds {
         return () -> releases.remove(key);
     }
 
-    /** See {@link org.consort.internal.ClientScope#sendAtEnd}. */
+    /** Sends a request when the client ends; see {@link org.consort.internal.ClientScope#sendAtEnd}. */
     Registration sendAtEnd(Function<Group, CompletableFuture<?>> request) {
         MemberId holder = group.self();
         return atEnd(() -> sendUntilAnswered(holder, () -> request.apply(group)));
@@ -90,7 +91,10 @@ final class ClientHolds {
         }
     }
 
-    /** Records the result of a call to a model, if the client holds something through it. */
+    /**
+     * Tracks the result of a call to a model if it is a resource that must be released: a lock, a queue claim, a
+     * snapshot or a communicator.
+     */
     void received(Object model, Object[] arguments, @Nullable Object result) {
         if (result instanceof LockHandle lock && model instanceof Database database) {
             locked(database, lock);
@@ -154,7 +158,7 @@ final class ClientHolds {
                         .filter(row -> row.revision() == revision)
                         .isPresent();
             } catch (NotExecutedException e) {
-                // There is no replica at the moment, so the next check decides.
+                // This node currently has no replica, so treat the claim as held until the next check.
                 return true;
             }
         });
@@ -178,7 +182,10 @@ final class ClientHolds {
         }
     }
 
-    /** Nobody else releases what a live member holds. The group does that for an incarnation that has ended. */
+    /**
+     * Sends a release request, and retries it until the group answers, because the group never releases the resources
+     * of a live member by itself. Stops if the holder's incarnation has ended, since the group then releases them.
+     */
     private void sendUntilAnswered(MemberId holder, Supplier<CompletableFuture<?>> request) {
         if (group.state() == Group.State.LEFT || !group.self().equals(holder)) {
             return;

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes on the updates of one configuration. Config Admin delivers the updates of all components on one thread, and an
- * application's component may block that thread in its activation. So this class reads an update itself if it is
- * overdue. Thread-safe.
+ * Delivers the updates of one configuration to a consumer. Config Admin delivers the updates of all components on one
+ * thread, and an application's component may block that thread in its activation. If an update is overdue, this class
+ * therefore reads it directly from Config Admin. Thread-safe.
  */
 final class ConfigurationUpdates implements SynchronousConfigurationListener {
 
@@ -37,7 +37,11 @@ final class ConfigurationUpdates implements SynchronousConfigurationListener {
     private volatile boolean isPending;
     private boolean closed;
 
-    /** @param target gets one version at a time. It gets an overdue version twice */
+    /**
+     * Starts to listen for updates of the configuration.
+     *
+     * @param target receives one version of the configuration at a time. It receives an overdue version twice
+     */
     ConfigurationUpdates(BundleContext bundles, String pid, Consumer<Map<String, Object>> target) {
         this.bundles = bundles;
         this.pid = pid;
@@ -45,7 +49,7 @@ final class ConfigurationUpdates implements SynchronousConfigurationListener {
         this.registration = bundles.registerService(SynchronousConfigurationListener.class, this, null);
     }
 
-    /** Passes on a version. */
+    /** Delivers a version of the configuration to the target. */
     synchronized void deliver(Map<String, Object> properties) {
         isPending = false;
         target.accept(properties);
@@ -79,7 +83,7 @@ final class ConfigurationUpdates implements SynchronousConfigurationListener {
         }
     }
 
-    /** When this returns, no overdue version is passed on any more. */
+    /** Stops listening. After this method returns, no overdue version is delivered any more. */
     synchronized void close() {
         closed = true;
         registration.unregister();

@@ -30,12 +30,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One group of this container. Joins as soon as the modules that it needs are installed, and registers its
- * {@linkplain GroupServices services}. When one of its modules is removed, the group stays in place and waits for
- * another version of it. If it can't, the node leaves the group first, and joins again when the module is back.
+ * One group of this container. It joins the group as soon as the modules that it needs are installed, and registers the
+ * group's {@linkplain GroupServices services}. When one of its modules is removed, the node stays in the group and
+ * waits for another version of the module. If that is not possible, the node leaves the group first, and joins again
+ * when the module is back.
  *
- * <p>Every event leads to {@link #reconcile}, which compares the latest configuration with what runs, and takes the
- * next step.
+ * <p>Every event triggers {@link #reconcile}, which compares the latest configuration with the running state, and takes
+ * the next step.
  */
 final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListener {
 
@@ -43,7 +44,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     private static final long REPLACE_SECONDS = 8;
     private static final long ORPHAN_SECONDS = 10;
 
-    /** Bundles and their configurations may arrive some seconds after the container has started. */
+    /**
+     * How long the node waits for the protocol and transport of its stack, because bundles and their configurations may
+     * appear some seconds after the container has started.
+     */
     private static final long STACK_SECONDS = 9;
 
     private final BundleContext bundles;
@@ -51,29 +55,44 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     private final ManagedConfiguration configuration;
     private Optional<GroupServices> services = Optional.empty();
 
-    /** True until the node has left, and has put its state where the next join finds it. Guarded by this object. */
+    /**
+     * True while the node is leaving the group, until it has stored its state for the next join. Guarded by this
+     * object's monitor.
+     */
     private boolean isLeaving;
 
     private List<String> seeds = List.of();
 
-    /** What the node has last joined with, and would join with again. Its stack is kept up to date. */
+    /**
+     * The configuration with which the node last joined, and with which it would join again. Its stack is updated
+     * whenever the group's stack changes.
+     */
     private Optional<StackRecord> inEffect = Optional.empty();
 
-    /** Present once the node has been a member. */
+    /** Tracks this member's edits of the stack. Empty until the node has been a member for the first time. */
     private Optional<StackEdits> edits = Optional.empty();
 
     /**
-     * The last version that needs nothing more. It is not validated again, since a module may be away for an update.
+     * The last version of the configuration that has been fully applied. It is not validated again, because a module
+     * may be temporarily missing during an update.
      */
     private Optional<Map<String, String>> applied = Optional.empty();
 
-    /** A group that can't continue with the new version of a module. */
+    /**
+     * Contains the running group if it cannot switch to the new version of a module in place, so that the node must
+     * leave and rejoin.
+     */
     private final Set<Group> outdated = ConcurrentHashMap.newKeySet();
 
-    /** Until when the node waits for the modules of the stack that it knows, if one of them is missing. */
+    /**
+     * The deadline until which the node waits for a missing protocol or transport of its recorded stack. Empty if it
+     * has not begun to wait.
+     */
     private OptionalLong stackDueNanos = OptionalLong.empty();
 
-    /** When the node leaves, if the configuration was deleted. */
+    /**
+     * After the configuration was deleted, the time at which the node leaves the group unless a replacement appears.
+     */
     private volatile long orphanUntilNanos;
 
     ConfiguredGroup(BundleContext bundles, NodeComponent node, Map<String, Object> properties) {
@@ -89,7 +108,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     /**
-     * Some tools delete a file before they write it. So a group with state waits a while for its next configuration.
+     * Handles the deletion of the configuration. Some tools delete a file before they rewrite it, so a group that holds
+     * state waits a while for a replacement before it leaves.
      */
     void deleted() {
         orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
@@ -154,8 +174,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     /**
-     * The configured transport decides whether links need TLS. An edit that moves the group to TLS takes effect when
-     * the group has moved. A missing line changes nothing, because the file may be half written.
+     * Passes the configured transport to the group, because that transport determines whether links must use TLS. An
+     * edit that switches to TLS takes effect only once the group has switched. A missing {@code transport} line changes
+     * nothing, because the file may be half written.
      */
     private void followConfiguredTransport(Group group, Map<String, String> next) {
         if (!next.getOrDefault("transport", "").isEmpty()
@@ -166,7 +187,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         }
     }
 
-    /** Whether the configured transport has TLS, and the stack in effect has another transport that may lack it. */
+    /**
+     * Returns true if the configured transport uses TLS, but the transport of the stack in effect does not, or is not
+     * open.
+     */
     private boolean lacksConfiguredTls(Map<String, String> current, Map<String, String> configured) {
         return transportOf(configured).filter(Transport::verifiesNames).isPresent()
                 && transportOf(current).filter(Transport::verifiesNames).isEmpty();
@@ -186,7 +210,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         }
     }
 
-    /** A member returns with its last good settings, except that a configured security level always holds. */
+    /**
+     * Rejoins with the last working settings if the node has been a member before. The security settings are the
+     * exception: they are taken from the latest configuration, unless that drops a restriction.
+     */
     private void resume(Map<String, String> latest) {
         try {
             inEffect.filter(last -> edits.isPresent())
@@ -196,7 +223,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                             : last)
                     .ifPresent(this::join);
         } catch (RuntimeException e) {
-            // The latest version is tried next, and its failure is reported.
+            // Ignore the failure. The caller tries the latest configuration next, and reports if that fails.
             LOG.debug("the previous settings no longer work", e);
         }
     }
@@ -231,7 +258,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             }
             return;
         }
-        // The stack comes first, because a rejoin may have to wait. But a refused stack may need the other settings.
+        // Propose the stack first, because a rejoin may have to wait. Report a refusal only after the rejoin, because
+        // the stack may have been refused for lack of the other settings.
         Optional<String> refusal = edits.get().propose(group, wanted.configured());
         StackRecord next = wanted.runningOn(group.stack());
         List<String> protocols = node.modules().protocolTypes();
@@ -248,7 +276,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         applied = Optional.of(wanted.configured());
     }
 
-    /** Stronger security settings take effect at once, even if the rest of the edit is invalid or has to wait. */
+    /**
+     * Applies changed security settings. Stronger settings take effect immediately, even if the rest of the edit is
+     * invalid or has to wait.
+     */
     private void changeSecurity(Group group, Map<String, String> wanted) {
         SecurityStatus present = group.admin().security();
         GroupConfiguration.droppedRestriction(inEffect.orElseThrow().current(), wanted)
@@ -274,7 +305,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         }
     }
 
-    /** Even if the rest has to wait for the others, which may have moved. */
+    /**
+     * Applies new seeds immediately, even if the rest of the edit has to wait for the other members, because those
+     * members may have moved to the new addresses.
+     */
     private void changeSeeds(Group group, StackRecord wanted) {
         List<String> next = GroupConfiguration.namedSeeds(wanted.current());
         if (!next.equals(seeds)) {
@@ -291,7 +325,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                         RejoinPermit.request(group).completeOnTimeout(false, REPLACE_SECONDS, TimeUnit.SECONDS))) {
             throw new PostponedException("this node's turn to rejoin the group");
         }
-        // As a member, it can still learn that the others have died, and continue alone.
+        // Do not leave a blocked group with the last copy of its state. As a member, this node can still learn that the
+        // other members have died, and continue alone.
         if (group.state() == Group.State.BLOCKED && ConsortNode.hasLastCopy(group)) {
             throw new PostponedException("the group to continue, because this node has to rejoin it");
         }
@@ -306,7 +341,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
 
     private void join(StackRecord with) {
         boolean isOverdue = isStackOverdue(with);
-        // The recorded stack must not take the node from its configured TLS to a transport without it.
+        // Use the configured transport if the recorded stack would switch the node from TLS to a transport without TLS,
+        // or if the recorded transport is overdue.
         GroupSettings settings = GroupConfiguration.read(
                 lacksConfiguredTls(with.current(), with.configured())
                                 || isOverdue && transportOf(with.current()).isEmpty()
@@ -314,7 +350,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                                 with.current(), GroupConfiguration.value(with.configured(), "transport"))
                         : with.current());
         GroupServices joined;
-        // A module that comes or goes meanwhile has to find the group.
+        // Join under the lock, so that a module that is added or removed concurrently finds the group.
         synchronized (this) {
             if (isLeaving) {
                 throw new PostponedException("this node to leave the group, in order to join it again");
@@ -337,8 +373,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     /**
-     * Whether the node has waited long enough for the protocol or the transport of this stack. It then asks the group,
-     * which may have another stack by now.
+     * Returns true if the node has waited long enough for a missing protocol or transport of this stack. The node then
+     * contacts the group anyway, because the group may have another stack by now.
      */
     private boolean isStackOverdue(StackRecord stack) {
         String protocol = GroupConfiguration.value(stack.current(), "protocol");
@@ -379,7 +415,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         return node.modules().abstractions().stream().map(ModelFactory::name).toList();
     }
 
-    /** Whether the node has stopped at a model in the log that is installed now. */
+    /**
+     * Returns true if the node stopped because its log needed a missing model, and that model has since been installed.
+     */
     private boolean canResume(Group stopped) {
         return GroupConfiguration.value(inEffect.orElseThrow().current(), "abstractions")
                         .isEmpty()
@@ -398,8 +436,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     /**
-     * The group's thread is only asked to release the module. This call waits until it has, since the module's classes
-     * are removed next.
+     * Asks the group's thread to release a module, and waits until it has, because the module's classes are removed
+     * next. Leaves the group if the module cannot be released.
      */
     @Override
     public void release(Object module) {
@@ -426,7 +464,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             return false;
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("CONSORT-H702 group={} has not released {} in time", from.name(), module, e);
-            // Leaving would discard the state. The watchdog ends a hang, and a model may just be slow to save.
+            // After a timeout, leave the group only for a transport, because leaving would discard the state. A model
+            // may just be slow to save, and the watchdog ends a real hang.
             return !(module instanceof Transport);
         }
     }
@@ -439,7 +478,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             }
             retry();
         }));
-        // The node may be waiting for a module, or the configured transport may have gained or lost TLS.
+        // Reconcile in any case: the node may be waiting for a module, or the configured transport may have gained or
+        // lost TLS.
         retry();
     }
 
@@ -503,11 +543,11 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         close("because its node is stopping", !node.isStopping());
     }
 
-    /** Leaves the group, and forgets a state in memory. */
+    /** Leaves the group, and discards any state that is kept only in memory. */
     void drop() {
         close("because its configuration was deleted", false);
         if (inEffect.isPresent()) {
-            // The node may have left before, to wait for a module.
+            // Also discard the state that was kept if the node had already left to wait for a module.
             node.suspendedGroups.remove(name());
         }
     }

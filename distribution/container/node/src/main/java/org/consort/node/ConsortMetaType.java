@@ -23,8 +23,7 @@ import org.osgi.service.metatype.ObjectClassDefinition;
 /**
  * Describes the configuration of this node and its groups to tools such as the Felix web console. The choices for a
  * group are looked up in the container each time, so that protocols and transports of other vendors can be chosen like
- * those that come with Consort. The configured value is always among the choices, since a tool would silently replace
- * it otherwise.
+ * Consort's own. The configured value is always among the choices, since a tool would silently replace it otherwise.
  */
 @Component(
         service = MetaTypeProvider.class,
@@ -50,7 +49,7 @@ public final class ConsortMetaType implements MetaTypeProvider {
     private final BundleContext bundles;
     private final ConfigurationAdmin configurations;
 
-    /** Created by Declarative Services when a tool asks. */
+    /** Called by Declarative Services when a tool requests the service. */
     @Activate
     public ConsortMetaType(BundleContext bundles, @Reference ConfigurationAdmin configurations) {
         this.bundles = bundles;
@@ -58,9 +57,9 @@ public final class ConsortMetaType implements MetaTypeProvider {
     }
 
     /**
-     * The form of a configuration.
+     * Returns the form for a configuration.
      *
-     * @throws IllegalArgumentException if the PID is not one of the host's
+     * @throws IllegalArgumentException if the PID is neither that of the node nor that of a group
      */
     @Override
     public ObjectClassDefinition getObjectClassDefinition(String pid, @Nullable String locale) {
@@ -139,8 +138,8 @@ public final class ConsortMetaType implements MetaTypeProvider {
     }
 
     /**
-     * The default first, then what is installed or configured. A form writes its defaults, so the stack has none: they
-     * would be edits.
+     * Returns the choices for a setting: the default, followed by the installed and the configured values. Protocol and
+     * transport have an empty default, because a form saves its defaults, which would count as edits of the stack.
      */
     private Map<String, String> choices(String key, String byDefault, Stream<String> present) {
         Map<String, String> choices = new LinkedHashMap<>();

@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group as one part of an application uses it, such as a bundle. It records what that part registers and holds. To
- * that part, {@link #close} looks as if the node had left the group. Thread-safe.
+ * A group as one part of an application, such as a bundle, uses it. It tracks the registrations and resources of that
+ * part. After {@link #close}, the group appears to that part as if the node had left it. Thread-safe.
  */
 public final class GroupClient {
 
@@ -71,14 +71,14 @@ public final class GroupClient {
         this.facade = (Group) wrap(group, Group.class.getClassLoader(), Group.class, ClientScope.class);
     }
 
-    /** The object that the client uses in place of the group. */
+    /** Returns the facade that the client uses in place of the group. */
     public Group group() {
         return facade;
     }
 
     /**
-     * Gives leaders and holders {@code leave.grace.ms} to finish. Then refuses all calls, closes the registrations, and
-     * releases what is still held.
+     * Gives the client's leaders and lock holders {@code leave.grace.ms} to finish. Then refuses all calls, closes the
+     * client's registrations, and releases the resources that it still holds.
      */
     public CompletableFuture<Void> close() {
         return grace.begin().thenRun(holds::end);
@@ -88,7 +88,10 @@ public final class GroupClient {
         return Proxy.newProxyInstance(loader, types, new Handler(target));
     }
 
-    /** An API that is a class can't be wrapped. */
+    /**
+     * Returns this client's proxy for a model's API. An API that is not itself a dynamic proxy cannot be wrapped, and
+     * is returned unchanged.
+     */
     private Object model(Object api) {
         Class<?> type = api.getClass();
         return Proxy.isProxyClass(type)
@@ -105,7 +108,10 @@ public final class GroupClient {
                         List.of(new Group.Condition(Group.Condition.Kind.UNAVAILABLE, refusal.detail())));
     }
 
-    /** The last call tells the listener of the end, which wakes the threads that wait for an event. */
+    /**
+     * Registers a listener. When this client ends, the listener receives a final {@code LEFT} state, which wakes any
+     * threads that are waiting for an event.
+     */
     private Registration listen(GroupListener listener) {
         if (holds.hasEnded()) {
             throw refusal.exception();
@@ -118,7 +124,7 @@ public final class GroupClient {
         }));
     }
 
-    /** Delays both the end of this client and the node's leave. */
+    /** Delays both the closing of this client and the node's leave, until the registration is closed. */
     private Registration delayLeave(Consumer<Duration> onLeave) {
         AtomicBoolean isCalled = new AtomicBoolean();
         Consumer<Duration> once = limit -> {
@@ -155,7 +161,7 @@ public final class GroupClient {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // The parameters of delayLeave and sendAtEnd.
+        @SuppressWarnings("unchecked") // Needed for the casts of the arguments of delayLeave and sendAtEnd.
         public @Nullable Object invoke(Object self, Method method, Object @Nullable [] given) throws Throwable {
             Object[] arguments = given == null ? new Object[0] : given;
             if (method.getDeclaringClass() == Object.class) {
@@ -201,7 +207,8 @@ public final class GroupClient {
                 if (method.isAnnotationPresent(Cancellable.class)) {
                     withdrawAtEnd(future);
                 } else if (ClientHolds.mayClaim(arguments)) {
-                    // Cancelling does not undo a claim, so it must not hide the result from the holds.
+                    // Return a copy of the future. Cancelling does not undo a claim, so it must not prevent the claim
+                    // from being tracked.
                     return ValueFuture.of(Outcome.of(future).copy());
                 }
             }
@@ -212,13 +219,16 @@ public final class GroupClient {
             Registration pending = holds.atEnd(() -> {
                 Outcome.Unknown<T> unknown = new Outcome.Unknown<>(refusal.detail());
                 Outcome.of(future).complete(unknown);
-                // Not every future is a view of its outcome.
+                // Complete the future directly as well, because not every future is backed by its outcome.
                 future.completeExceptionally(unknown.exception());
             });
             future.whenComplete((value, failure) -> pending.close());
         }
 
-        /** Default methods run on the facade, so that the builders and proxies that they return use it too. */
+        /**
+         * Forwards a call to the target. Default methods run on the facade instead, so that the builders and proxies
+         * that they return also use the facade.
+         */
         private @Nullable Object forward(Object self, Method method, Object[] arguments) throws Throwable {
             if (Proxy.isProxyClass(target.getClass())) {
                 return Proxy.getInvocationHandler(target).invoke(self, method, arguments);

@@ -21,7 +21,7 @@ import org.osgi.service.component.annotations.Reference;
         immediate = true)
 public final class GroupComponent {
 
-    /** As in {@code ComponentConstants}. */
+    /** The deactivation reason for a deleted configuration, with the same value as in {@code ComponentConstants}. */
     private static final int DEACTIVATION_REASON_CONFIGURATION_DELETED = 4;
 
     private final ConfiguredGroup group;
@@ -37,7 +37,10 @@ public final class GroupComponent {
         modified(properties);
     }
 
-    /** Another stack is proposed to the group, and new seeds apply at once. Anything else requires a rejoin. */
+    /**
+     * Applies a changed configuration. A different stack is proposed to the group, and new seeds apply immediately. Any
+     * other change requires a rejoin.
+     */
     @Modified
     public void modified(Map<String, Object> properties) {
         updates.deliver(properties);

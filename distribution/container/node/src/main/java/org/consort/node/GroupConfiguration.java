@@ -30,7 +30,8 @@ public final class GroupConfiguration {
     public static GroupSettings read(Map<String, String> given) {
         Map<String, String> rest = new TreeMap<>(given);
         rest.keySet().removeIf(Settings::isContainerKey);
-        // Keys with dots are settings of the host, the protocol or a model; they are checked when those are there.
+        // Check only the keys without a dot here. Keys with dots are settings of the host, the protocol or a model, and
+        // are checked once those modules are available.
         Map<String, String> plain = new TreeMap<>(rest);
         plain.keySet().removeIf(key -> key.contains("."));
         new Settings(ConsortMetaType.GROUP, plain).allow(PLAIN_KEYS);
@@ -40,8 +41,8 @@ public final class GroupConfiguration {
     }
 
     /**
-     * Returns the configuration that a node with this data directory starts with: it has the stack that the group last
-     * ran on.
+     * Returns the configuration that a node with this data directory starts with: the given configuration, merged with
+     * the stack that the group last ran on.
      *
      * @throws IllegalArgumentException as {@link #read} does, or if the recorded stack can't be read
      */
@@ -58,7 +59,10 @@ public final class GroupConfiguration {
         return value(given, "name");
     }
 
-    /** The value of a key, or else its default in the stack, or else an empty string. */
+    /**
+     * Returns the value of a key. If the key is not set, returns the default for {@code protocol} and
+     * {@code transport}, and an empty string for other keys.
+     */
     static String value(Map<String, String> given, String key) {
         String value = given.getOrDefault(key, "");
         return value.isEmpty() ? DEFAULT_STACK.getOrDefault(key, "") : value;
@@ -81,12 +85,15 @@ public final class GroupConfiguration {
         return new ProtocolStack(protocol, value(given, "transport"), own.values());
     }
 
-    /** Whether a configuration asks for this stack. */
+    /** Returns true if the configuration specifies the given stack. */
     static boolean hasStack(Map<String, String> given, ProtocolStack running) {
         return stack(given).equals(running);
     }
 
-    /** The same configuration with another stack. Seeds stay addresses on the transport that they were written for. */
+    /**
+     * Returns a copy of the configuration with another stack. Each seed remains an address on the transport that it was
+     * written for.
+     */
     static Map<String, String> withStack(Map<String, String> given, ProtocolStack stack) {
         Map<String, String> all = new TreeMap<>(given);
         all.keySet().removeIf(key -> key.startsWith(stack.protocol() + "."));
@@ -95,13 +102,13 @@ public final class GroupConfiguration {
         return withSeeds(all, namedSeeds(given));
     }
 
-    /** The same configuration with another transport, as in {@link #withStack}. */
+    /** Returns a copy of the configuration with another transport. Seeds are treated as in {@link #withStack}. */
     static Map<String, String> withTransport(Map<String, String> given, String transport) {
         ProtocolStack stack = stack(given);
         return withStack(given, new ProtocolStack(stack.protocol(), transport, stack.settings()));
     }
 
-    /** The same configuration with the security settings of another version. */
+    /** Returns a copy of the configuration with the security settings of another version. */
     static Map<String, String> withSecurity(Map<String, String> given, Map<String, String> version) {
         Map<String, String> all = new TreeMap<>(given);
         all.keySet().removeIf(GroupConfiguration::isSecurityKey);
@@ -118,7 +125,8 @@ public final class GroupConfiguration {
     }
 
     /**
-     * A setting that protects the running node, and whose line the next version lacks. That file may be half written.
+     * Returns the key of a security restriction that is in effect but is missing from the next version of the
+     * configuration, if any. A missing line must not lift the restriction, because the file may be half written.
      */
     static Optional<String> droppedRestriction(Map<String, String> running, Map<String, String> next) {
         boolean hasLevel = !List.of("", "none").contains(value(running, "security"));
@@ -153,12 +161,13 @@ public final class GroupConfiguration {
     }
 
     /**
-     * The settings whose change requires a rejoin: all but the stack, the seeds, and the settings of these protocols.
+     * Returns the settings whose change requires a rejoin. These are all settings except the stack, the seeds, and the
+     * settings of the given protocols.
      */
     static Map<String, String> local(Map<String, String> given, List<String> protocols) {
         Map<String, String> local = new TreeMap<>(read(given).settings());
         local.keySet().removeIf(key -> protocols.contains(key.replaceFirst("\\..*", "")));
-        // Configuration forms write the default even if the user did not choose it.
+        // Ignore the default policy, because configuration forms write it even if the user did not choose it.
         local.remove("policy", "majority");
         return local;
     }

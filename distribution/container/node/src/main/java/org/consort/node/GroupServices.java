@@ -19,13 +19,14 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
 /**
- * The services of a group. {@link OpenGroup} is for Consort's own components. Applications get the API of each model,
- * and then the {@link Group} with its stack as properties.
+ * The OSGi services of a group. {@link OpenGroup} is for Consort's own components. For applications, the API of each
+ * model is registered first, followed by the {@link Group}, whose service properties describe its stack.
  *
- * <p>They get them only when the node has joined. A component is activated on the thread that starts its bundle or
- * delivers its configuration. If it could wait for the join there, it would block the correction that the join needs.
+ * <p>The services for applications are registered only after the node has joined. A component is activated on the
+ * thread that starts its bundle or delivers its configuration. If it could wait for the join on that thread, it would
+ * block the delivery of a corrected configuration that the join may need.
  *
- * <p>Thread-safe, but none of the group's threads may call this.
+ * <p>Thread-safe, but must not be called on any of the group's threads.
  */
 final class GroupServices {
 
@@ -51,7 +52,10 @@ final class GroupServices {
         ConsortNode.setCondition(group, Kind.MODEL_STARTING, "the group's services are being registered");
     }
 
-    /** Registers, updates and unregisters services, so that they match the group. Runs no application's code. */
+    /**
+     * Registers, updates and unregisters services, so that they match the group. Never runs application code on the
+     * calling thread.
+     */
     synchronized void update() {
         if (closed) {
             return;
@@ -104,15 +108,16 @@ final class GroupServices {
         SecurityStatus security = group.admin().security();
         all.put("consort.security", security.level().toString());
         if (security.minimum() == SecurityLevel.NONE && !mayBeExposed) {
-            // The transport then refuses a configuration that other machines could reach.
+            // With this property, the transport refuses any configuration that would make the unprotected group
+            // reachable from other machines.
             all.put("consort.transport.unexposed", stack.transport());
         }
         return all;
     }
 
     /**
-     * Unregisters them all, because the node is about to leave the group. Components have {@code leave.grace.ms} to
-     * deactivate. If one still waits for the group then, the leave ends that wait.
+     * Unregisters all services, because the node is about to leave the group. Components have {@code leave.grace.ms} to
+     * deactivate. If a component is still waiting for the group after that, leaving the group ends its wait.
      */
     synchronized void close() {
         closed = true;

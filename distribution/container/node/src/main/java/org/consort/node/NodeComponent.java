@@ -47,13 +47,19 @@ public final class NodeComponent {
     /** How long the components that use the {@link Node} may take to deactivate. */
     private static final long UNREGISTER_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The groups whose configurations were just deleted, by name. Whoever removes one takes it over. */
+    /**
+     * The groups whose configurations were just deleted, by name. The thread that removes a group from this map becomes
+     * responsible for it.
+     */
     final Map<String, ConfiguredGroup> orphans = new ConcurrentHashMap<>();
 
-    /** The group that each existing configuration names. A file may be copied first, and deleted then. */
+    /**
+     * The name of the group that each existing configuration specifies. Two configurations may name the same group,
+     * because a file may be copied before the original is deleted.
+     */
     final Map<ConfiguredGroup, String> claims = new ConcurrentHashMap<>();
 
-    /** See {@link JvmEnvironment#suspendedGroups}. */
+    /** The saved states of suspended groups; see {@link JvmEnvironment#suspendedGroups}. */
     final Map<String, List<?>> suspendedGroups;
 
     final Path data;
@@ -85,7 +91,10 @@ public final class NodeComponent {
         bundles.addBundleListener(stopWatchdog);
     }
 
-    /** The map is a service of the framework's own bundle, which no refresh stops. */
+    /**
+     * Returns the map of suspended groups. The map is registered as a service of the system bundle, so that it survives
+     * any refresh of other bundles.
+     */
     @SuppressWarnings({"unchecked", "rawtypes"})
     private static Map<String, List<?>> suspendedGroups(BundleContext bundles) {
         BundleContext framework = bundles.getBundle(0).getBundleContext();
@@ -140,19 +149,19 @@ public final class NodeComponent {
     }
 
     /**
-     * True once the container has started all its bundles: before that, a missing model may just not have been started
-     * yet.
+     * Returns true once the container has started all its bundles. Before that, a missing model may just not have been
+     * started yet.
      */
     boolean isStarted() {
         return bundles.getBundle(0).getState() == org.osgi.framework.Bundle.ACTIVE;
     }
 
-    /** True if the whole container is stopping: then no module comes back. */
+    /** Returns true if the whole container is stopping, in which case a removed module will not come back. */
     boolean isStopping() {
         return bundles.getBundle(0).getState() == org.osgi.framework.Bundle.STOPPING;
     }
 
-    /** See {@link ConsortNode#validate}. */
+    /** Validates new settings for a running group; see {@link ConsortNode#validate}. */
     void validate(GroupSettings settings, Group group) {
         node.validate(settings, group);
     }
@@ -212,7 +221,7 @@ public final class NodeComponent {
         return clients;
     }
 
-    /** Registers the {@link Node}, now that it has its modules. */
+    /** Registers the {@link Node} service, after the node's modules have been bound. */
     @Activate
     public void register() {
         service = Optional.of(publisher.register(

@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. It is refused if a
- * group may depend on the node, because the same change at all nodes would erase the groups in memory.
+ * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. The change is refused
+ * if the node holds the state of a group, because making the same change at all nodes would erase the groups that are
+ * kept only in memory.
  */
 @Component(
         service = {},
@@ -61,7 +62,10 @@ public final class NodeConfiguration {
     private final BundleContext bundles;
     private final ManagedConfiguration configuration;
 
-    /** It waits for a restart. Otherwise, it would take effect by surprise, for example while the node rejoins. */
+    /**
+     * A refused version of the configuration, which stays refused until the container restarts. Otherwise it could take
+     * effect unexpectedly, for example while the node rejoins.
+     */
     private Map<String, String> deferred = Map.of();
 
     /** Applies the first version. */
@@ -78,7 +82,7 @@ public final class NodeConfiguration {
         configuration.update(properties);
     }
 
-    /** The node keeps running. */
+    /** Stops following the configuration. The node keeps running. */
     @Deactivate
     public void deactivate() {
         configuration.close();
@@ -116,8 +120,8 @@ public final class NodeConfiguration {
     }
 
     /**
-     * The setting {@code data}, else the framework property {@code consort.data}, else a directory in the home of our
-     * own container.
+     * Returns the node's data directory: the setting {@code data} if it is set, otherwise the framework property
+     * {@code consort.data}, otherwise a directory in the home of Consort's own container.
      */
     static Path dataDirectory(String setting, Function<String, @Nullable String> framework) {
         String home = framework.apply("consort.home");

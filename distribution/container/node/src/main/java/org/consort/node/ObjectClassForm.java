@@ -10,8 +10,9 @@ import org.osgi.service.metatype.ObjectClassDefinition;
 /**
  * The fields of one kind of configuration.
  *
- * @param pid of the configuration, or of its factory
- * @param name the display name @param description the text that tools show
+ * @param pid the PID of the configuration, or of its factory
+ * @param name the display name
+ * @param description the text that tools show
  * @param required fields that always have a value
  * @param optional all other fields
  */

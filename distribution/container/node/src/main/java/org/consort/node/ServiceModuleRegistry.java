@@ -30,20 +30,24 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     private static final Pattern FEATURE_LOCATION = Pattern.compile("feature:([^/]*)/.*");
 
     interface Watcher {
-        /** Something changed that groups may be waiting for. */
+        /** Called when something has changed that groups may be waiting for. */
         void retry();
 
-        /** The installed modules have changed. */
+        /** Called when the installed modules have changed. */
         void modulesChanged();
 
-        /** This module is no longer installed, and its bundle may stop as soon as the call returns. */
+        /** Releases a module that is no longer installed. Its bundle may stop as soon as this call returns. */
         void release(Object module);
     }
 
-    /** @param module the service, or a wrapper of it */
+    /**
+     * An installed module.
+     *
+     * @param module the service itself, or a wrapper around it
+     */
     private record Installed(Object service, Object module, String name, Version version) {}
 
-    /** In the order of preference. */
+    /** The installed modules, in order of preference. */
     private final List<Installed> installed = new ArrayList<>();
 
     private final CopyOnWriteArrayList<Watcher> watchers = new CopyOnWriteArrayList<>();
@@ -102,7 +106,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         watchers.forEach(Watcher::modulesChanged);
     }
 
-    /** Returns when no group uses the module any more. */
+    /** Removes a module, and returns when no group uses it any more. */
     void remove(Object service) {
         List<Installed> removed;
         synchronized (this) {
@@ -115,7 +119,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         }
     }
 
-    /** Something other than the modules changed that groups may be waiting for. */
+    /** Notifies the watchers of a change, other than a change of the modules, that groups may be waiting for. */
     void notifyListeners() {
         watchers.forEach(Watcher::retry);
     }
@@ -176,6 +180,6 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     @Override
     public void close() {
-        // The bundles that registered the services close them.
+        // There is nothing to close, because the bundles that registered the services close them.
     }
 }

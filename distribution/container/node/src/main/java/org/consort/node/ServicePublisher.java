@@ -18,19 +18,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers, changes and unregisters the services that applications use, on threads of its own. The framework calls
- * service listeners, and so the methods of components, on the thread that makes such a change. They may block for any
- * time, so no thread that the node needs may make it.
+ * Registers, updates and unregisters the OSGi services that applications use, on its own threads. The framework calls
+ * service listeners, and therefore the methods of components, on the thread that makes such a change. That code may
+ * block indefinitely, so the change must not be made on any thread that the node needs.
  *
- * <p>The changes are made in the order of the calls. A change that blocks holds up those of other services for only a
- * second. Thread-safe.
+ * <p>The changes are made in the order of the calls. A change that blocks delays the changes of other services by at
+ * most a second. Thread-safe.
  */
 final class ServicePublisher {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServicePublisher.class);
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** As for the callbacks of a group. */
+    /** The time after which a change is reported as blocked. The callbacks of a group have the same threshold. */
     private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private static final Executor THREADS = task -> Daemons.start(task, "consort-services");
@@ -40,25 +40,35 @@ final class ServicePublisher {
     private final Map<Service, String> blocked = new ConcurrentHashMap<>();
     private CompletableFuture<?> turn = CompletableFuture.completedFuture(true);
 
-    /** @param whenBlockedChanges runs when {@link #blocked} may have another result; must not block */
+    /**
+     * Creates a publisher.
+     *
+     * @param whenBlockedChanges runs when the result of {@link #blocked} may have changed; must not block
+     */
     ServicePublisher(BundleContext bundles, Runnable whenBlockedChanges) {
         this.bundles = bundles;
         this.whenBlockedChanges = whenBlockedChanges;
     }
 
-    /** Has a service registered. */
+    /** Registers a service asynchronously. */
     Service register(Class<?> type, Object object, Map<String, String> properties) {
         Service service = new Service(type.getName(), object);
         service.setProperties(properties);
         return service;
     }
 
-    /** Completes when all changes so far are made, or have had their turn. */
+    /**
+     * Returns a future that completes when each change requested so far has either been made or has blocked for its
+     * time limit.
+     */
     synchronized CompletableFuture<?> settled() {
         return turn;
     }
 
-    /** Has services unregistered, and waits for that up to a limit. Does not wait for a service that is blocked. */
+    /**
+     * Unregisters services asynchronously, and waits for that up to a time limit. Does not wait for a service whose
+     * earlier change is blocked.
+     */
     void unregister(Collection<Service> services, long limitNanos) {
         CompletableFuture<?>[] gone = services.stream()
                 .map(service -> {
@@ -69,12 +79,12 @@ final class ServicePublisher {
         Blocking.awaitUninterruptibly(CompletableFuture.allOf(gone), Math.max(TURN_NANOS, limitNanos));
     }
 
-    /** Says which code blocks a change; empty if none does. */
+    /** Returns a message that names the code that is blocking a change, or empty if no change is blocked. */
     Optional<String> blocked() {
         return blocked.values().stream().sorted().findFirst();
     }
 
-    /** The method that the framework has called on this thread. */
+    /** Returns the name of the application method that the framework has called on the given thread. */
     private static String calledMethod(Thread thread) {
         return Stream.of(thread.getStackTrace())
                 .takeWhile(frame -> !frame.getClassName().matches("org\\.(apache\\.felix|eclipse\\.osgi|osgi)\\..*"))
@@ -84,7 +94,7 @@ final class ServicePublisher {
                 .orElse("a component or a service listener");
     }
 
-    /** One service. Its methods do not block. */
+    /** One published service. The methods of this class do not block. */
     final class Service {
         private final String type;
         private final Object object;
@@ -92,7 +102,7 @@ final class ServicePublisher {
         private CompletableFuture<?> last = CompletableFuture.completedFuture(true);
         private boolean isQueued;
 
-        /** Only the changes use these fields, one change after the other. */
+        /** This field and the next are accessed only by the tasks that apply changes, which run one after the other. */
         private Optional<Map<String, String>> published = Optional.empty();
 
         private @Nullable ServiceRegistration<?> registration;

@@ -17,14 +17,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes a member's edits of the stack to its group, one at a time, and keeps the {@link StackRecord}. One thread at
- * a time.
+ * Proposes this member's configuration edits of the stack to its group, one at a time, and maintains the
+ * {@link StackRecord}. Must be used by one thread at a time.
  */
 final class StackEdits {
 
     private static final Logger LOG = LoggerFactory.getLogger(StackEdits.class);
 
-    /** A deployment edits all members at about the same time, so the first proposals can collide, or come too early. */
+    /**
+     * The number of times that a refused stack is proposed. A rollout edits all members at about the same time, so the
+     * first proposals can collide or come too early.
+     */
     private static final int ATTEMPTS = 4;
 
     private record Proposal(StackRecord edit, boolean isFromFile, MemberId by) {}
@@ -34,8 +37,8 @@ final class StackEdits {
     private StackRecord record;
 
     /**
-     * The last version that was in the file. Edits through Config Admin are not, and the next reading of the file must
-     * not undo them.
+     * The last applied version of the configuration that came from the file. Edits through Config Admin are not in the
+     * file, and must not be undone when the file is read again.
      */
     private Map<String, String> filed;
 
@@ -47,13 +50,24 @@ final class StackEdits {
     private int refusals;
     private String reason = "";
 
-    /** The first update is the one with which the node has started. */
+    /**
+     * The number of configuration updates that have been seen. It starts at 1, because the first update is the
+     * configuration with which the node started.
+     */
     private long seenUpdates = 1;
 
-    /** The version of the last update, and the stack that the group ran on in spite of it. */
+    /**
+     * Present if the stack in the last configuration update was not applied. It holds that version of the
+     * configuration, and the stack that the group ran on instead.
+     */
     private Optional<StackRecord> ignored = Optional.empty();
 
-    /** @param joinedWith what the node has first joined with. It adopts the group's stack, so that is not an edit */
+    /**
+     * Creates the tracker for a node that has just joined.
+     *
+     * @param joinedWith the configuration with which the node first joined. A joining node adopts the group's stack, so
+     *     a difference between the two is not an edit
+     */
     StackEdits(StackRecord joinedWith, Path data, Runnable whenDecided) {
         this.record = joinedWith;
         this.filed = joinedWith.configured();
@@ -61,7 +75,10 @@ final class StackEdits {
         this.whenDecided = whenDecided;
     }
 
-    /** Notes where the latest version is from. Karaf saves an edit to the file a moment later. */
+    /**
+     * Records whether the latest version of the configuration came from the file, and whether it is in the file now.
+     * Karaf saves an edit to the file a moment after it has delivered the edit.
+     */
     void received(Map<String, String> next, boolean isFromFile, boolean isInFile) {
         this.isFromFile = isFromFile;
         inFile = isInFile ? next : inFile;
@@ -72,7 +89,7 @@ final class StackEdits {
         filed = proposal.isFromFile() ? record.configured() : filed;
     }
 
-    /** Notes the stack that the group runs on. */
+    /** Records the stack that the group runs on, and saves the record for the next start. */
     void follow(Group group) {
         if (vote.filter(CompletableFuture::isDone).map(Blocking::join).orElse(null) instanceof Outcome.Done) {
             accept(last.orElseThrow());
@@ -87,21 +104,22 @@ final class StackEdits {
                 written = Optional.of(atRestart);
             }
         } catch (IOException e) {
-            // The group still works. The status reports it, and the next call tries again.
+            // The group still works without the record. The status reports the problem, and the next call tries again.
             LOG.debug("group={} can't record its stack", group.name(), e);
         }
     }
 
-    /** See {@link StackRecord#merge}. */
+    /** Merges a new version of the configuration with the running stack; see {@link StackRecord#merge}. */
     Map<String, String> merge(Map<String, String> next) {
         return (isFromFile ? record.relativeTo(filed) : record).merge(next, true);
     }
 
     /**
-     * Proposes the stack that this version asks for, unless the group runs on it.
+     * Proposes the stack that the given version of the configuration specifies, unless the group already runs on that
+     * stack.
      *
-     * @return why the group has refused it
-     * @throws PostponedException while the group decides
+     * @return the reason if the group has refused the stack, otherwise empty
+     * @throws PostponedException while the group is deciding
      */
     Optional<String> propose(Group group, Map<String, String> next) {
         if (vote.isPresent()) {
@@ -119,7 +137,8 @@ final class StackEdits {
         Proposal wanted = new Proposal(new StackRecord(next, merge(next)), isFromFile, group.self());
         refusals = last.equals(Optional.of(wanted)) ? refusals : 0;
         last = Optional.of(wanted);
-        // Not with group.stack(): if another member has just changed it, this one would propose to change it back.
+        // Compare with the recorded stack, not with group.stack(). If another member has just changed the stack, this
+        // member would otherwise propose to change it back.
         if (GroupConfiguration.hasStack(wanted.edit().current(), GroupConfiguration.stack(record.current()))) {
             accept(wanted);
             follow(group);
@@ -147,8 +166,9 @@ final class StackEdits {
     }
 
     /**
-     * What the operator should know about the stack. Call it when the latest version is dealt with. An update can't
-     * select a stack with lines that it leaves as they were, but its author may expect that, so this logs a warning.
+     * Returns a notice for the operator if the running stack differs from the configuration. Call it after the latest
+     * version has been processed. Lines that an update leaves unchanged do not select a stack, but the author of the
+     * update may expect them to, so this method also logs a warning in that case.
      *
      * @param updates how many updates Config Admin has delivered
      * @throws PostponedException as {@link #difference} does
@@ -182,9 +202,9 @@ final class StackEdits {
     }
 
     /**
-     * How the configuration differs from what runs.
+     * Describes how the configuration differs from the running stack, or returns empty if it does not.
      *
-     * @throws PostponedException if a restart would forget that
+     * @throws PostponedException if the difference could not be saved yet, so that a restart would lose it
      */
     Optional<String> difference() {
         ProtocolStack running = GroupConfiguration.stack(record.current());

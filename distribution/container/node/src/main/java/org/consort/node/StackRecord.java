@@ -24,12 +24,13 @@ import org.consort.host.base.runtime.PrivateDirectory;
 import org.consort.spi.Settings;
 
 /**
- * How a group's stack has moved away from this node's configuration. Any member can change the stack, and nobody
- * rewrites the configuration. So only its edits count: a line that still says {@code protocol = ring} must not undo a
- * change to a durable quorum, at the next edit or at a restart. See ADR 66.
+ * Records how a group's running stack differs from this node's configuration. Any member can change the stack, and the
+ * configuration is never rewritten automatically. Only edits of the configuration therefore count: an unchanged line
+ * {@code protocol = ring} must not undo a switch to a durable quorum, either at the next edit or at a restart. See ADR
+ * 66.
  *
- * @param configured the last version of the configuration whose edits of the stack are dealt with
- * @param current the same with the stack that the group runs on, and with the seeds on their transports
+ * @param configured the last version of the configuration whose edits of the stack have been processed
+ * @param current that version with the stack that the group runs on, and with each seed assigned to its transport
  */
 record StackRecord(Map<String, String> configured, Map<String, String> current) {
 
@@ -41,17 +42,21 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
         return new StackRecord(configured, GroupConfiguration.withSecurity(current, version));
     }
 
-    /** Whether a node that had only the configuration would start differently. */
+    /**
+     * Returns true if a node would start with a different stack or different seeds if it had only the configuration and
+     * not this record.
+     */
     boolean differs() {
         return !GroupConfiguration.hasStack(configured, GroupConfiguration.stack(current))
                 || !namedSeeds(configured).equals(namedSeeds(current));
     }
 
     /**
-     * A three-way merge: returns the next version, with the current values for the keys of the stack that it has not
-     * edited.
+     * Performs a three-way merge. Returns the next version of the configuration, in which each stack key that was not
+     * edited has its current running value.
      *
-     * @param isMember whether the edit is for the running group. Another transport then leaves the seeds where they are
+     * @param isMember whether the edit applies to a running group. In that case, a change of the transport leaves the
+     *     seeds on their previous transport
      */
     Map<String, String> merge(Map<String, String> next, boolean isMember) {
         Map<String, String> merged = new TreeMap<>(next);
@@ -76,7 +81,10 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
         return GroupConfiguration.withSeeds(merged, seeds);
     }
 
-    /** A missing line never changes a running group: the file may be half written, and the defaults are not durable. */
+    /**
+     * Returns true if the next version has edited a key. A missing line never counts as an edit for a running group,
+     * because the file may be half written and the default stack is not durable.
+     */
     private boolean isEdited(Map<String, String> next, String key, boolean isMember) {
         String line = next.getOrDefault(key, "");
         return line.isEmpty()
@@ -84,7 +92,7 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
                 : !line.equals(configured.get(key));
     }
 
-    /** The same running stack, relative to another version of the configuration. */
+    /** Returns a record of the same running stack, relative to another version of the configuration. */
     StackRecord relativeTo(Map<String, String> version) {
         return new StackRecord(version, merge(version, true)).runningOn(GroupConfiguration.stack(current));
     }
@@ -93,7 +101,11 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
         return data.resolve("stack-" + group + ".properties");
     }
 
-    /** @throws IllegalArgumentException if the file is damaged or can't be read */
+    /**
+     * Reads the group's record from the data directory, or returns empty if there is none.
+     *
+     * @throws IllegalArgumentException if the file is damaged or can't be read
+     */
     static Optional<StackRecord> read(Path data, String group) {
         Path file = file(data, group);
         if (!Files.exists(file)) {
@@ -119,7 +131,10 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
         }
     }
 
-    /** Replaces the file atomically. It exists only while this record {@link #differs}. */
+    /**
+     * Saves this record by replacing its file atomically. The file is deleted instead unless this record
+     * {@link #differs}.
+     */
     void write(Path data) throws IOException {
         Path file = file(data, value(configured, "name"));
         if (!differs()) {

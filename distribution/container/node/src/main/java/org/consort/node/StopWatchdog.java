@@ -17,16 +17,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an application from holding up the container's stop. The framework stops one bundle after the other, so a
- * bundle that waits for a group would keep it from ever reaching the node. If the stop makes no progress, the node
- * leaves its groups at once, which fails the calls that wait for them.
+ * Prevents an application from blocking the container's stop. The framework stops one bundle after the other, so a
+ * bundle that waits for a group would prevent the node from ever being stopped. If the stop makes no progress, the node
+ * leaves its groups immediately, which fails the calls that are waiting for them.
  */
 final class StopWatchdog implements SynchronousBundleListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(StopWatchdog.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** How long a bundle may wait for a group that is not active. For an active group, it has the group's grace. */
+    /**
+     * How long the stop may stall before the node leaves a group that is not active. For an active group, the group's
+     * {@code leave.grace.ms} applies if it is longer.
+     */
     private static final long MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final BundleContext bundles;
@@ -51,7 +54,8 @@ final class StopWatchdog implements SynchronousBundleListener {
     private void watch(Bundle[] all) {
         while (!Blocking.awaitUninterruptibly(closed, POLL_NANOS)) {
             if (Stream.of(all).anyMatch(StopWatchdog::isOursAndStopping)) {
-                // Our bundles limit their own waiting, and may need the group for that long.
+                // Count this as progress. Consort's own bundles limit their waiting themselves, and may need the group
+                // until then.
                 progressNanos = System.nanoTime();
             }
             groups.get().forEach(this::leaveIfStalled);
@@ -73,7 +77,7 @@ final class StopWatchdog implements SynchronousBundleListener {
         }
     }
 
-    /** The stop has reached the node. */
+    /** Stops the watchdog, because the container's stop has reached the node. */
     void close() {
         closed.complete(true);
     }

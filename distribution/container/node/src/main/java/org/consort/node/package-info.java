@@ -1,5 +1,6 @@
 /**
- * The host inside an OSGi container: a node and its groups from configuration, modules that come and go.
+ * Runs the host inside an OSGi container. It creates a node and its groups from configurations, and tracks the modules
+ * that are installed and removed at run time.
  *
  * <p>Read {@link org.consort.node.GroupComponent} first. Runs on threads of Declarative Services.
  */

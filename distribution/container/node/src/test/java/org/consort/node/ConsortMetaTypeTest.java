@@ -24,7 +24,7 @@ class ConsortMetaTypeTest {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    /** Forms in a container that has these protocols, and one group with this configuration. */
+    /** Returns the forms of a container that has the given protocols, and one group with the given configuration. */
     private static ConsortMetaType forms(Map<String, String> group, String... protocols) {
         ServiceReference<?>[] services = Stream.of(protocols)
                 .map(name -> as(ServiceReference.class, (proxy, asked, arguments) -> name))

@@ -40,7 +40,7 @@ class StackEditsTest {
     private ProtocolStack runs = GroupConfiguration.stack(file());
     private StackEdits edits;
 
-    /** The test decides when its votes end. */
+    /** A fake group whose votes on a stack change stay pending until the test completes them. */
     private final Group group = (Group) Proxy.newProxyInstance(
             Group.class.getClassLoader(),
             new Class<?>[] {Group.class, GroupAdmin.class},
@@ -186,7 +186,7 @@ class StackEditsTest {
             vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "c lacks it"));
             assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         }
-        // The attempt that was announced is made, and the last refusal is reported at once.
+        // The fourth and last attempt is made now, and its refusal is reported immediately.
         assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "b lacks it"));
         assertTrue(reconcile("protocol=quorum").orElseThrow().contains("b lacks it"));

@@ -7,7 +7,8 @@ import java.nio.channels.SocketChannel;
 
 /**
  * Writes to a channel while another thread may be reading from it, for example for a command in the background. The
- * JDK's stream would wait for the reader: up to version 18, both take the same lock of the channel.
+ * JDK's channel stream would block until the read returns, because up to Java 18 reading and writing take the same
+ * lock.
  */
 final class ChannelOutput extends OutputStream {
 

@@ -6,8 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /**
- * A body in chunks, each with its length, and then a length of 0. So a client that dies can't be taken for one that has
- * sent everything.
+ * Reads a body that is sent in length-prefixed chunks and terminated by a length of 0. The terminator distinguishes a
+ * client that has sent everything from a client that has died.
  */
 final class ChunkedInput extends InputStream {
 

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.consort.shell.Problems.Problem;
 
 /**
- * Finds Consort's files in {@code etc/} that are not in force as they are written. File Install only logs that it can't
- * read one.
+ * Finds Consort's files in {@code etc/} that are unreadable or have not been applied. File Install only writes a log
+ * message if it cannot read a file.
  */
 final class ConfigurationFiles {
 

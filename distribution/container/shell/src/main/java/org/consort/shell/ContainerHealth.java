@@ -23,15 +23,21 @@ import org.consort.commands.Extension;
 import org.consort.commands.Json;
 import org.consort.commands.TextTable;
 
-/** Whether this container is in all its configured groups, and the problems if it is not. */
+/**
+ * Checks whether this container is a healthy member of all its configured groups, and collects the problems if it is
+ * not.
+ */
 final class ContainerHealth {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-    /** Parts start one after the other: what is missing now may be there in a moment. */
+    /**
+     * How long the wait continues after a lasting problem is found. Components start one after the other, so a missing
+     * component may appear a moment later.
+     */
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A node has started well in spite of these. */
+    /** The conditions that do not prevent a node from counting as successfully started. */
     private static final Set<Group.Condition.Kind> TOLERATED_AT_START = Set.of(
             Group.Condition.Kind.ENTRIES_OVERWRITTEN,
             Group.Condition.Kind.MODEL_DEGRADED,
@@ -48,7 +54,7 @@ final class ContainerHealth {
     private boolean isGood;
     private boolean isLocal;
 
-    /** The {@code checks} are those of the extensions. */
+    /** Creates a health check. {@code checks} runs the extensions' health checks for a group. */
     ContainerHealth(
             Supplier<List<Group>> groups,
             Supplier<List<Problems.Problem>> problems,
@@ -58,15 +64,18 @@ final class ContainerHealth {
         this.problems = problems;
     }
 
-    /** Whether only this node counts. It has started well, for example, although another voter is still missing. */
+    /**
+     * Sets whether only the health of this node counts. If so, the node counts as successfully started even if, for
+     * example, another voter is still missing.
+     */
     ContainerHealth local(boolean only) {
         isLocal = only;
         return this;
     }
 
     /**
-     * Checks until the container is healthy, a problem is permanent, or the time is over. Meanwhile prints what it is
-     * waiting for.
+     * Repeats the check until the container is healthy, a problem is permanent, or the timeout has passed. Prints what
+     * it is waiting for in the meantime.
      */
     ContainerHealth await(Duration timeout, LongSupplier nanoTime, PrintStream progress) throws InterruptedException {
         long deadline = nanoTime.getAsLong() + timeout.toNanos();
@@ -95,12 +104,15 @@ final class ContainerHealth {
         return this;
     }
 
-    /** The result of the last check. */
+    /** Returns true if the container was healthy at the last check. */
     boolean isGood() {
         return isGood;
     }
 
-    /** A group that works may still have a warning, for example that its disk fails. */
+    /**
+     * Returns true if the group is active and has no conditions other than tolerated ones. An active group may still
+     * have a warning, for example about a failing disk.
+     */
     private boolean isHealthy(Group group) {
         Group.Status status = group.status();
         return status.state() == Group.State.ACTIVE
@@ -108,7 +120,7 @@ final class ContainerHealth {
                         .allMatch(condition -> isLocal && TOLERATED_AT_START.contains(condition.kind()));
     }
 
-    /** Something has to be corrected, and no group is on its way. */
+    /** Returns true if there is a lasting problem and no group is still joining. */
     private boolean needsOperator() {
         return wrong.stream().anyMatch(Problems.Problem::lasting)
                 && seen.stream().noneMatch(group -> group.state() == Group.State.JOINING);
@@ -175,7 +187,8 @@ final class ContainerHealth {
             }
             List<String> printed = new ArrayList<>();
             for (Group.Condition condition : status.conditions()) {
-                // The reason to be blocked may quote another condition.
+                // Skip a condition that was already printed, because the reason why a group is blocked may quote
+                // another condition.
                 if (printed.stream().noneMatch(earlier -> earlier.contains(condition.message()))) {
                     printed.add(condition.message());
                     List.of(condition.message().split("; ")).forEach(part -> out.println("  " + part));
@@ -196,11 +209,12 @@ final class ContainerHealth {
             found.add(new Problems.Problem(
                     "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
         }
-        // The state is read once. A group that becomes active later has not been checked by the extensions.
+        // Read each group's state only once. A group that becomes active later must not count as healthy, because the
+        // extensions have not checked it.
         List<Group> active = seen.stream()
                 .filter(group -> group.state() == Group.State.ACTIVE)
                 .toList();
-        // Never lasting, because an extension may need a while to start.
+        // An extension's fault never counts as lasting, because an extension may need a while to start.
         active.forEach(group ->
                 checks.apply(group).forEach(fault -> found.add(new Problems.Problem(fault.detail(), false))));
         wrong = List.copyOf(found);

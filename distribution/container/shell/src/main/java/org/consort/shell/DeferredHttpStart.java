@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the HTTP server and its services when this container's groups have formed, if {@code org.consort.http} is
- * configured. If they started at once, members that start together on one machine would take a third longer.
+ * configured. If the server started immediately, members that start together on one machine would take a third longer
+ * to form their group.
  */
 @Component(
         service = DeferredHttpStart.class,
@@ -36,8 +37,8 @@ public final class DeferredHttpStart {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**
-     * Members that start together join one after the other. A view that has not changed for this long is taken for the
-     * last one.
+     * A group counts as formed when its view has not changed for this long. The delay is needed because members that
+     * start together join one after the other.
      */
     private static final long STABLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -49,7 +50,7 @@ public final class DeferredHttpStart {
     private volatile boolean over;
     private volatile Optional<String> failure = Optional.empty();
 
-    /** Starts to wait, on a separate thread. */
+    /** Starts a thread that waits for the groups to form. */
     @Activate
     public DeferredHttpStart(
             @Reference(
@@ -61,7 +62,7 @@ public final class DeferredHttpStart {
             @Reference NodeServices node) {
         this.node = node;
         if (lateBundles == null) {
-            // Only our launcher defers bundles.
+            // There is nothing to start, because only Consort's own launcher defers bundles.
             over = true;
         } else {
             Daemons.start(() -> startWhenSettled(lateBundles), "consort-late-start");
@@ -79,7 +80,10 @@ public final class DeferredHttpStart {
         return over;
     }
 
-    /** Why the deferred bundles could not be started; empty if they were, or if it is too early. */
+    /**
+     * Returns the reason why the deferred bundles could not be started, or empty if they have started or have not been
+     * tried yet.
+     */
     Optional<String> failure() {
         return failure;
     }

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Installs the jars in {@code deploy/}, which File Install watches. If a jar has the same or a newer version of an
+ * Installs the jars in {@code deploy/}, which File Install watches. If a jar contains the same or a newer version of an
  * installed bundle, that bundle is updated, and gets its original version back when the file is deleted. Any other jar
  * is installed as a new bundle. If a jar is broken, or does not resolve or start, nothing changes, and {@code status}
  * reports it.
@@ -51,8 +51,8 @@ public final class DeployFolder implements ArtifactInstaller {
     }
 
     /**
-     * Uninstalls bundles whose files were deleted while the container was stopped. File Install does not know about
-     * them.
+     * Uninstalls bundles whose files were deleted while the container was stopped. File Install does not detect such
+     * deletions.
      */
     private void uninstallDeleted() {
         String home = context.getProperty("consort.home");
@@ -78,7 +78,7 @@ public final class DeployFolder implements ArtifactInstaller {
 
     @Override
     public boolean canHandle(File artifact) {
-        // Other containers install their bundles themselves.
+        // Handle jars only in Consort's own container. Other containers install their bundles themselves.
         return context.getProperty("consort.home") != null && artifact.getName().endsWith(".jar");
     }
 
@@ -195,7 +195,8 @@ public final class DeployFolder implements ArtifactInstaller {
     }
 
     /**
-     * Returns another file in deploy/ with the same bundle, possibly in another version, which is installed instead.
+     * Returns another file in deploy/ that contains the same bundle, possibly in another version, so that it can be
+     * installed in place of the deleted file.
      */
     private Optional<File> sameBundle(File gone, String bundle) throws IOException {
         Properties all = index();

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts configured parts again that have failed to start, such as an HTTP server whose port was taken. The cause may
- * be gone, although nobody has changed the configuration, and Declarative Services tries only once. The pauses become
- * longer.
+ * Restarts configured components that have failed to start, such as an HTTP server whose port was in use. Declarative
+ * Services tries only once, but the cause may disappear without any change of the configuration. The retries back off
+ * exponentially.
  */
 @Component(service = FailedParts.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class FailedParts {
@@ -36,7 +36,7 @@ public final class FailedParts {
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
     private final Thread thread = Daemons.create(this::run, "consort-retry");
-    /** How often a part was found failed, by PID. */
+    /** For each configuration PID, the number of consecutive checks that found its component failed. */
     private final Map<String, Integer> failedChecks = new HashMap<>();
 
     private volatile boolean stopped;
@@ -79,7 +79,7 @@ public final class FailedParts {
         }
         failedChecks.keySet().retainAll(failed.keySet());
         failed.forEach((pid, why) -> {
-            // At the 2nd check, the 4th, the 8th, and so on; then at every 64th.
+            // Restart at the 2nd, 4th, 8th check and so on, and then at every 64th check.
             int count = failedChecks.merge(pid, 1, Integer::sum);
             if (count > 1 && (Integer.bitCount(count) == 1 || count % MAX_RETRY_INTERVAL == 0)) {
                 LOG.info("restarting {} after it failed: {}", pid, why);

@@ -14,8 +14,8 @@ import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Finds problems of third-party bundles: they do not resolve, their extension is stopped, or they use an SPI of Consort
- * but register no service for it.
+ * Finds problems with third-party bundles: a bundle does not resolve, a bundle with an extension is stopped, or a
+ * bundle uses an SPI of Consort but registers no service for it.
  */
 final class ForeignBundles {
 
@@ -49,14 +49,17 @@ final class ForeignBundles {
     }
 
     /**
-     * The deployer keeps such a bundle unresolved while it is not in use, and reports its problems. It provides nothing
-     * to other bundles.
+     * Returns true if the bundle belongs to a feature. The deployer keeps such a bundle unresolved while it is not in
+     * use, and reports its problems itself. The bundle provides nothing to other bundles.
      */
     static boolean isOfFeature(Bundle bundle) {
         return bundle.getLocation().startsWith("feature:");
     }
 
-    /** Bundles of later start levels are not started yet, and may never be. */
+    /**
+     * Returns true if the framework has reached the bundle's start level. Bundles of higher levels have not been
+     * started yet, and may never be.
+     */
     private boolean isDue(Bundle bundle) {
         int now = context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION)
                 .adapt(FrameworkStartLevel.class)
@@ -77,7 +80,10 @@ final class ForeignBundles {
                 + new MissingPackages(context).of(bundle).orElse("see the log");
     }
 
-    /** A bundle that was compiled against an SPI of Consort, but has nothing that could register a service. */
+    /**
+     * Describes the problem if a bundle imports an SPI of Consort but has neither components nor an activator, and so
+     * cannot register a service.
+     */
     private static Optional<String> missingService(Bundle bundle) {
         Dictionary<String, String> headers = bundle.getHeaders("");
         String imports = String.valueOf(headers.get(Constants.IMPORT_PACKAGE));

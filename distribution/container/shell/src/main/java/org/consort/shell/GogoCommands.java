@@ -53,7 +53,7 @@ public final class GogoCommands {
     private final Map<String, ServiceRegistration<?>> registrations = new ConcurrentHashMap<>();
     private final Registration watch;
 
-    /** Registers the commands, and follows the node's extensions. */
+    /** Registers the commands, and updates them whenever the node's extensions change. */
     @Activate
     public GogoCommands(BundleContext context, @Reference NodeServices node, @Reference Problems problems) {
         this.context = context;
@@ -62,7 +62,10 @@ public final class GogoCommands {
         this.watch = node.watchExtensions(this::update);
     }
 
-    /** Registers {@code status} last, because the admin socket waits for it. */
+    /**
+     * Brings the registered commands in line with the catalogue. Registers {@code status} last, because the admin
+     * socket opens as soon as that command exists.
+     */
     private void update() {
         List<String> verbs = Stream.concat(catalogue().verbs().stream(), Stream.of("backup", "help", "status"))
                 .toList();
@@ -80,7 +83,8 @@ public final class GogoCommands {
     }
 
     private ServiceRegistration<?> register(String verb) {
-        // A function gets the words as they were typed. For a method, Gogo would turn 007 into 7, and 1d into 1.0.
+        // Register a Function, which receives the words as they were typed. For a method, Gogo would convert 007 to 7,
+        // and 1d to 1.0.
         Function function = (session, arguments) -> {
             execute(session, verb, arguments.stream().map(String::valueOf).toList());
             return null;
@@ -167,7 +171,8 @@ public final class GogoCommands {
     }
 
     /**
-     * With {@code --binary}, writes to the output. {@code consort backup} calls that, and verifies what it receives.
+     * Runs the {@code backup} command. With {@code --binary}, it writes the backup to the command's output instead of a
+     * file. {@code consort backup} uses that mode, and verifies the data that it receives.
      */
     private void backup(List<String> words, Path directory, PrintStream out) {
         if (words.indexOf("--binary") == 0) {
@@ -190,7 +195,10 @@ public final class GogoCommands {
         out.println("saved group '" + group.name() + "' in " + file);
     }
 
-    /** Only this user can read the file. It gets its name when it is complete and on disk. */
+    /**
+     * Saves a backup in a file that only the current user can read. The file gets its final name only when it is
+     * complete and on disk.
+     */
     private static void save(Group group, Path file) throws IOException {
         Path folder = Objects.requireNonNullElse(file.getParent(), file);
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {

@@ -11,16 +11,16 @@ import org.osgi.framework.Version;
 /**
  * The manifest headers of a bundle's jar.
  *
- * @param name its symbolic name
- * @param version its version
- * @param fragment whether it is a fragment, which extends another bundle
+ * @param name the bundle's symbolic name
+ * @param version the bundle's version
+ * @param fragment whether the bundle is a fragment, which extends another bundle
  */
 record JarHeader(String name, Version version, boolean fragment) {
 
     /**
-     * Reads the headers. Also reads all bytes of the jar, in order to detect one that is truncated.
+     * Reads the headers. Also reads all bytes of the jar, in order to detect a truncated file.
      *
-     * @throws IOException if it is not a valid jar or not a bundle; the message says which
+     * @throws IOException if the file is not a valid jar or not a bundle; the message states which
      */
     static JarHeader read(Path jar) throws IOException {
         try (JarFile file = new JarFile(jar.toFile())) {

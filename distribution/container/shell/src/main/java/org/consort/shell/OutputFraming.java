@@ -6,8 +6,8 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 
 /**
- * Sends bytes in frames, each with its type and length; see the launcher's client. Used only by the thread of a
- * session.
+ * An output stream that sends bytes in frames, each with a type and a length. The launcher's {@code AdminSocket}
+ * describes the protocol. Used only by the thread of a session.
  */
 final class OutputFraming extends OutputStream {
 
@@ -17,7 +17,7 @@ final class OutputFraming extends OutputStream {
     static final int PROMPT = 4;
     static final int WORDS = 5;
 
-    /** The client refuses larger frames. */
+    /** The maximum size of a frame. The client refuses larger frames. */
     private static final int FRAME_BYTES = 1 << 20;
 
     private final DataOutputStream out;
@@ -46,7 +46,7 @@ final class OutputFraming extends OutputStream {
         }
     }
 
-    /** Sends an empty frame, so that {@code PrintStream.checkError} finds out if the client has gone. */
+    /** Sends an empty frame, so that {@code PrintStream.checkError} detects a client that has disconnected. */
     @Override
     public void flush() throws IOException {
         out.write(new byte[] {(byte) type, 0, 0, 0, 0});

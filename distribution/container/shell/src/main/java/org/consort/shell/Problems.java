@@ -50,7 +50,7 @@ public final class Problems {
     private static final String CONDITION = "osgi.ds.satisfying.condition.target";
     private static final String NODE_COMPONENT = "org.consort.node.NodeComponent";
 
-    /** The core's factory PIDs, which may have several configurations. */
+    /** Matches the factory PIDs of Consort's core, each of which may have several configurations. */
     private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|transport\\.\\w+)");
 
     private final BundleContext context;
@@ -79,14 +79,14 @@ public final class Problems {
     }
 
     /**
-     * A problem.
+     * A problem that affects this container.
      *
-     * @param text what is wrong, in a sentence for the user
-     * @param lasting whether it needs intervention; otherwise it may resolve itself
+     * @param text a sentence for the user that describes what is wrong
+     * @param lasting whether the problem needs intervention; otherwise it may resolve itself
      */
     record Problem(String text, boolean lasting) {
 
-        /** The affected component: the text begins with its name. */
+        /** Returns the name of the affected component, with which the text begins. */
         String part() {
             return text.replaceFirst(": .*", "");
         }
@@ -114,7 +114,8 @@ public final class Problems {
                     }
                 }
             } else {
-                // A singleton that has failed at the leader runs nowhere.
+                // Report an application's component only if it depends on a Consort condition and has failed. A
+                // singleton that has failed at the leader does not run on any node.
                 components.getComponentConfigurationDTOs(description).stream()
                         .filter(each -> each.state == ComponentConfigurationDTO.FAILED_ACTIVATION
                                 && String.valueOf(each.properties.get(CONDITION))
@@ -126,7 +127,8 @@ public final class Problems {
         Set<String> singles = pids(descriptions, ComponentStatus.SINGLE_CONFIGURATION);
         Predicate<String> isFactory = MANY.asMatchPredicate().or(factories::contains);
         undelivered(delivered, isFactory, singles).forEach(found::add);
-        // The node reports this too, but its services may be among those that this bundle can't see.
+        // Check the wiring here although the node reports it too, because stale wiring may hide the node's services
+        // from this bundle.
         StaleWiring.find(context).ifPresent(text -> found.add(new Problem(text, true)));
         missingNode().ifPresent(found::add);
         lateStart().ifPresent(found::add);
@@ -154,7 +156,10 @@ public final class Problems {
                 .collect(Collectors.toSet());
     }
 
-    /** A running node outlives its configuration, so the operator would otherwise find out at the next start. */
+    /**
+     * Reports a missing node configuration. A running node keeps running without it, so the operator would otherwise
+     * notice only at the next start.
+     */
     private Optional<Problem> missingNode() {
         return configurations("(service.pid=" + NODE_PID + ")").isEmpty()
                         && !configurations("(service.factoryPid=" + GROUP_PID + ")")
@@ -177,7 +182,7 @@ public final class Problems {
         return ConfigurationFiles.problems(Path.of(home, "etc"), pids);
     }
 
-    /** Omits the transient problems of a component that has failed. */
+    /** Omits the transient problems of any component that also has a lasting problem. */
     private static List<Problem> withoutConsequences(List<Problem> found) {
         Set<String> failed =
                 found.stream().filter(Problem::lasting).map(Problem::part).collect(Collectors.toSet());
@@ -215,7 +220,7 @@ public final class Problems {
         return found;
     }
 
-    /** What the operator should know, although the node is healthy. */
+    /** Returns the notices for the operator, which do not make the node unhealthy. */
     List<String> notices() {
         return reports()
                 .filter(report -> report.severity() == Severity.NOTICE)
@@ -227,7 +232,9 @@ public final class Problems {
         return statuses.stream().flatMap(status -> status.report().stream()).sorted(Comparator.comparing(Report::text));
     }
 
-    /** Finds configurations whose components are yet to be activated, and so can't report anything. */
+    /**
+     * Finds configurations whose components have not been activated yet, and so cannot report any problem themselves.
+     */
     private Stream<Problem> undelivered(Set<Object> delivered, Predicate<String> isFactory, Set<String> singles) {
         return configurations("(service.pid=" + OURS + "*)").stream()
                 .filter(each -> each.getFactoryPid() == null
@@ -267,12 +274,13 @@ public final class Problems {
                 String.valueOf(component.properties.getOrDefault(Constants.SERVICE_PID, component.description.name));
         if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
             String reason = reason(component.failure);
-            // The service that it waits for is reported as a separate problem, with the actual reason.
+            // Skip a component that failed only because a service that it needs has failed. That service is reported
+            // separately, with the actual reason.
             return reason.startsWith("Unable to get service for reference")
                     ? Optional.empty()
                     : Optional.of(new Problem(reason.startsWith(name + ": ") ? reason : name + ": " + reason, true));
         }
-        // The node waits only for its configuration, whose problems are reported separately.
+        // Skip the node component. It waits only for its configuration, whose problems are reported separately.
         if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE && !name.equals(NODE_COMPONENT)) {
             return Optional.of(new Problem(name + ": waits for " + waitsFor(component), false));
         }
@@ -309,7 +317,8 @@ public final class Problems {
             first = !line.startsWith("\t") && !line.startsWith(" ");
             if (first) {
                 String text = line.startsWith("Caused by: ") ? line.substring("Caused by: ".length()) : line;
-                // An exception with a cause alone repeats the name and the message of that.
+                // Strip the class names. The message of an exception that only wraps a cause repeats the cause's class
+                // name and message.
                 last = text.replaceFirst("^([\\w.$]+: )+", "");
             }
         }

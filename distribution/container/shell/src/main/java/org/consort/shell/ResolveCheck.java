@@ -29,7 +29,7 @@ final class ResolveCheck {
     /**
      * Installs a copy under another name, resolves it, and uninstalls it. The copy is not started.
      *
-     * @throws BundleException if it does not resolve; the message says what is missing
+     * @throws BundleException if it does not resolve; the message states what is missing
      */
     void resolve(Path jar, JarHeader header) throws BundleException, IOException {
         if (header.fragment()) {
@@ -45,8 +45,8 @@ final class ResolveCheck {
                     if (missing.isPresent()) {
                         throw new BundleException(missing.get());
                     }
-                    // The conflict is between several requirements. An attempt to start the copy, which can't succeed,
-                    // makes the framework report it.
+                    // No single requirement is missing, so several requirements conflict. Try to start the copy, which
+                    // must fail, so that the framework reports the conflict.
                     candidate.start(Bundle.START_TRANSIENT);
                 }
             } finally {

@@ -33,7 +33,7 @@ import org.consort.commands.NodeServices;
  */
 final class ShellSession implements Runnable {
 
-    /** For a single command, no questions are asked. */
+    /** A user who never answers. It is used for a single command, which must not ask questions. */
     private static final User NOBODY = question -> Optional.empty();
 
     private final SocketChannel channel;
@@ -85,7 +85,7 @@ final class ShellSession implements Runnable {
             } else {
                 code = shell(session, errors, question -> {
                     if (!question.isEmpty()) {
-                        // The next line of a script is not an answer.
+                        // Leave the question unanswered, so that the next line of a script is not taken as the answer.
                         return Optional.empty();
                     }
                     console.print("consort> ");
@@ -100,8 +100,8 @@ final class ShellSession implements Runnable {
     }
 
     /**
-     * The head has the method, the target, the timeout, and the length of the body, which is -1 if that comes in
-     * chunks.
+     * Executes an API request. {@code head} holds the method, the target, the timeout, and the length of the body,
+     * which is -1 if the body is sent in chunks.
      */
     private int respond(String[] head, DataInputStream in, OutputStream out, PrintStream console) throws IOException {
         Endpoint.Request request = new Endpoint.Request(head[0], head[1], Optional.of(Duration.parse(head[2])));
@@ -110,13 +110,16 @@ final class ShellSession implements Runnable {
                 .exchange(request, length < 0 ? new ChunkedInput(in) : in, Math.max(0, length), out);
     }
 
-    /** The user at the other end. */
+    /** The user at the client's end of the socket. */
     private interface User {
-        /** Returns the next command or, if the question is not empty, the answer to it. Empty if there is none. */
+        /**
+         * Returns the next command or, if the question is not empty, the answer to it. Returns empty if there is no
+         * further input.
+         */
         Optional<String> readLine(String question) throws IOException;
     }
 
-    /** Sends the client the completions for its Tab key. */
+    /** Sends the words for tab completion to the client. */
     private void sendCompletions(CommandSession session, DataOutputStream out) throws IOException {
         List<String> commands =
                 new ArrayList<>(GogoCommands.completions(node.extensions().commands()));
@@ -143,7 +146,10 @@ final class ShellSession implements Runnable {
         }
     }
 
-    /** A confirmed line runs again, so it must not contain or call a second command. */
+    /**
+     * Returns true if the line is one plain Consort command. Only such a line may be confirmed, because a confirmed
+     * line runs again, and must not repeat a second command that it contains or calls.
+     */
     private boolean isSingleCommand(String line) {
         String verbs = String.join("|", node.extensions().commands().verbs());
         return line.matches("\\s*(consort:)?(" + verbs + ") +\\w[^;|&(){}]*");

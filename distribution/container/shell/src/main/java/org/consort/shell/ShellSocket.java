@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs commands of anyone who has access to the container's {@code run} folder. It listens on a socket file there, not
- * on a port.
+ * The admin socket, which runs commands for any user who has access to the container's {@code run} folder. It listens
+ * on a socket file in that folder, not on a port.
  */
 final class ShellSocket {
 
@@ -47,7 +47,7 @@ final class ShellSocket {
     /**
      * Opens the socket. The commands are registered before the file appears, so a client that finds it can use them.
      *
-     * @param whenCutOff runs after each session that has outlasted the socket
+     * @param whenCutOff runs after each session that ends after the socket was closed
      */
     ShellSocket(Path home, CommandProcessor processor, NodeServices node, Runnable whenCutOff) throws IOException {
         this.whenCutOff = whenCutOff;
@@ -56,8 +56,8 @@ final class ShellSocket {
         this.path = shortest(home.resolve("run/shell.sock"));
         Files.createDirectories(path.toAbsolutePath().getParent());
         this.server = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-        // Between bind and listen, a socket file exists but refuses connections. So it gets its final name only when it
-        // answers.
+        // Bind to a temporary name, and rename the file when the socket is ready. Between bind and listen, a socket
+        // file exists but refuses connections.
         this.unready = path.resolveSibling("shell.new");
         Files.deleteIfExists(unready);
         server.bind(UnixDomainSocketAddress.of(unready));
@@ -74,7 +74,10 @@ final class ShellSocket {
         Files.deleteIfExists(path);
     }
 
-    /** The command processor learns of commands by the same events as this component, and possibly later. */
+    /**
+     * Waits until the command processor has the Consort commands. It learns of them through the same service events as
+     * this component, but possibly later.
+     */
     private void awaitCommands() {
         OutputStream nowhere = OutputStream.nullOutputStream();
         try (CommandSession session = processor.createSession(InputStream.nullInputStream(), nowhere, nowhere)) {
@@ -119,7 +122,10 @@ final class ShellSocket {
                 "consort-shell-session");
     }
 
-    /** The path of a socket must be short (about 100 bytes), and the relative path often is. */
+    /**
+     * Returns the path relative to the working directory if that is shorter, because the path of a socket is limited to
+     * about 100 bytes.
+     */
     private static Path shortest(Path path) {
         Path fromHere = Path.of("").toAbsolutePath().relativize(path.toAbsolutePath());
         return fromHere.toString().length() < path.toString().length() ? fromHere : path;

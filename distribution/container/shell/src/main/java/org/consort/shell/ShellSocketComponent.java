@@ -46,8 +46,8 @@ public final class ShellSocketComponent {
     }
 
     /**
-     * If a command has updated a bundle that this one imports, the socket returns only after a refresh, which nobody
-     * could ask for now.
+     * Refreshes any updated bundle that the shell depends on. After a command has updated such a bundle, the socket
+     * reopens only after a refresh, and without the socket no user could request one.
      */
     private static void refreshIfStale(Bundle self, FrameworkWiring framework) {
         List<Bundle> updated = framework.getRemovalPendingBundles().stream()

@@ -18,7 +18,7 @@ import org.consort.commands.Extension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A group becomes active at any moment of a check. */
+/** Tests the container's health check, including a group that becomes active at any point during a check. */
 class ContainerHealthTest {
 
     @ParameterizedTest

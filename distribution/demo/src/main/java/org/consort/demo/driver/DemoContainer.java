@@ -20,7 +20,10 @@ final class DemoContainer {
         this.process = process;
     }
 
-    /** Starts the distribution's own script; it becomes the container's JVM, so its pid is the one to kill. */
+    /**
+     * Starts a container with the distribution's own script. The script replaces itself with the container's JVM, so
+     * killing the returned process kills the container.
+     */
     static DemoContainer start(Path base, String name, Path home) throws IOException {
         ProcessBuilder builder =
                 new ProcessBuilder(base.resolve("bin/consort").toString(), "run", "--home", home.toString());
@@ -58,12 +61,12 @@ final class DemoContainer {
         }
     }
 
-    /** Sends SIGKILL, at once. */
+    /** Kills the container's process with SIGKILL, without waiting for it to exit. */
     void kill() {
         process.destroyForcibly();
     }
 
-    /** Returns the last lines that it printed. */
+    /** Returns the last lines that the container printed. */
     String lastOutput() {
         try {
             List<String> lines = Files.readAllLines(home.resolve("log/console.log"), StandardCharsets.ISO_8859_1);
@@ -73,12 +76,12 @@ final class DemoContainer {
         }
     }
 
-    /** Asks it to stop gracefully. */
+    /** Asks the container to stop gracefully. */
     void terminate() {
         process.destroy();
     }
 
-    /** Waits until it has stopped, and kills it after this time. */
+    /** Waits until the container has stopped, and kills it if that takes longer than the given time. */
     void end(long seconds) throws InterruptedException {
         if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
             process.destroyForcibly().waitFor();

@@ -1,6 +1,6 @@
 package org.consort.demo.driver;
 
-/** Something that the demo promises did not happen. */
+/** Thrown when a step of the demo does not have its expected result. */
 final class DemoFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** What the demo measured, and whether it kept what it promises. */
+/** Collects the demo's measurements and the results of its checks. */
 final class DemoResult {
 
     private record Check(String what, boolean holds, String advice) {}

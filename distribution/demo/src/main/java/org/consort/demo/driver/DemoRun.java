@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.consort.demo.DriverConnection;
 
-/** The members, and one loop that reads their messages, sends them lines and displays their state. */
+/** Manages the demo's members with one loop that reads their messages, sends them lines and displays their state. */
 final class DemoRun implements AutoCloseable {
 
     private static final long STEP_MILLIS = 5;
@@ -26,11 +26,11 @@ final class DemoRun implements AutoCloseable {
     private static final long ASK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**
-     * A line with an unknown outcome: the member that submitted it may have died.
+     * A line whose outcome is unknown, because the member that submitted it may have died.
      *
-     * @param line its number
-     * @param identity of the member that submitted it
-     * @param view the last view known to the driver that has this identity
+     * @param line the number of the line
+     * @param identity the identity of the member that submitted the line
+     * @param view the number of the last view, as far as the driver knows, that contains this identity
      */
     private record Unsure(int line, String identity, long view) {}
 
@@ -104,7 +104,7 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** Tells the loop to end, from any thread. */
+    /** Makes the loop end. May be called on any thread. */
     void interrupt() {
         interrupted = true;
     }
@@ -117,7 +117,7 @@ final class DemoRun implements AutoCloseable {
         return workspace.folder();
     }
 
-    /** Has the members keep running when the driver ends. */
+    /** Instructs the members to keep running when the driver ends, and waits for their confirmation. */
     void detach() throws InterruptedException {
         List<ObservedMember> left = members.values().stream()
                 .filter(member -> member.fault() == ObservedMember.Fault.NONE)
@@ -138,7 +138,10 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** A member has died: what became of its lines is in the log of the members that continue without it. */
+    /**
+     * Marks the unanswered lines of a dead member as in doubt. Their outcome is later looked up at the members that
+     * continue without it.
+     */
     void markInDoubt(ObservedMember dead) {
         dead.forgetOutstanding();
         feeder.pendingAt(dead.name())
@@ -210,7 +213,8 @@ final class DemoRun implements AutoCloseable {
 
     private void recordOutcome(ObservedMember member, String[] parts) {
         if (member.fault() == ObservedMember.Fault.KILLED) {
-            // Its lines have an unknown outcome already, which the log will decide.
+            // The killed member's lines are already in doubt and will be looked up in the log, so record only a
+            // success.
             if (parts[0].equals("done")) {
                 feeder.done(Integer.parseInt(parts[2]), Long.parseLong(parts[3]));
             }
@@ -226,8 +230,8 @@ final class DemoRun implements AutoCloseable {
     }
 
     /**
-     * Once a member has installed a later view without the lost member, it has delivered everything that the lost
-     * member ever got into the log.
+     * Asks a member whether the lines in doubt are in the log. A member can answer once it has installed a later view
+     * without the lost member, because it has then delivered everything that the lost member got into the log.
      */
     private void queryLog() {
         for (ObservedMember member : members.values()) {
@@ -296,7 +300,7 @@ final class DemoRun implements AutoCloseable {
         }
     }
 
-    /** The first message names the member. */
+    /** Starts to read from a new connection. The first message on it identifies the member. */
     private void identify(SocketChannel channel) {
         DriverConnection connection = new DriverConnection(channel);
         StringBuilder name = new StringBuilder();

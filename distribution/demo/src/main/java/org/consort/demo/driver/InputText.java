@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The input, line by line, byte for byte.
+ * The demo's input text, split into lines with all bytes preserved.
  *
- * @param name the file's
- * @param lines in ISO 8859-1, which preserves any bytes
+ * @param name the name of the file
+ * @param lines the lines, decoded as ISO 8859-1, which preserves any bytes
  */
 record InputText(String name, List<String> lines) {
 
-    /** The whole text is state that is sent to each joiner, and each line is the argument of a change. */
+    /**
+     * The limits for the whole text, which is sent to each joining member as state, and for one line, which is the
+     * argument of a change.
+     */
     private static final long SIZE_LIMIT = 32L << 20;
 
     private static final int LINE_LIMIT = 1 << 19;

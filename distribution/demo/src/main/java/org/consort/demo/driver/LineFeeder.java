@@ -7,19 +7,19 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Gives each line to one member, and repeats that until the line is in the group's text. If the member dies, or does
- * not know the outcome, the line waits until the log shows whether it was ordered. If it was not, another member gets
- * it.
+ * Assigns each line to a member, and retries until the line is in the group's text. If the member dies or cannot
+ * determine the outcome, the line waits until the log shows whether it was ordered. If it was not, the line is assigned
+ * to another member.
  */
 final class LineFeeder {
 
-    /** A member with this many unanswered lines gets no more until it has answered some. */
+    /** A member with this many unanswered lines receives no further lines until it has answered some. */
     private static final int WINDOW = 2048;
 
     private static final int BURST = 600;
     private static final double BURST_CEILING = 0.4;
 
-    /** At a lower rate, the demo would seem to have stopped. */
+    /** The minimum rate in lines per second. At a lower rate, the demo would seem to have stopped. */
     private static final double LEAST_RATE = 20;
 
     private final List<String> lines;
@@ -46,14 +46,14 @@ final class LineFeeder {
     }
 
     /**
-     * From now on, lines are given out up to this part of the text (0 to 1), ever more slowly towards its end, so that
-     * they do not run out.
+     * Limits the assignment of lines to this fraction of the text (0 to 1). The rate slows down as it approaches that
+     * limit, so that the lines do not run out.
      */
     void feedUpTo(double part) {
         ceiling = part;
     }
 
-    /** Gives out the lines that are due. */
+    /** Assigns the lines that are due to the members. */
     void feed(Collection<ObservedMember> members, long nowNanos) {
         List<ObservedMember> ready =
                 members.stream().filter(ObservedMember::isUp).toList();
@@ -73,7 +73,7 @@ final class LineFeeder {
         }
     }
 
-    /** Gives out many lines at once, or all that are left of a short text. */
+    /** Assigns many lines at once, or fewer if the text is short. */
     void burst(Collection<ObservedMember> members) {
         List<ObservedMember> ready =
                 members.stream().filter(ObservedMember::isUp).toList();
@@ -108,7 +108,7 @@ final class LineFeeder {
         return false;
     }
 
-    /** A member's line is in the text. */
+    /** Records that a line has been added to the group's text. */
     void done(int line, long tookMicros) {
         if (!finished[line]) {
             finished[line] = true;
@@ -117,7 +117,10 @@ final class LineFeeder {
         }
     }
 
-    /** The line is certainly not in the text, and the member that had it will not add it any more. */
+    /**
+     * Queues a line for resubmission. The line must certainly be absent from the text, and its previous member must be
+     * unable to add it later.
+     */
     void retry(int line) {
         if (!finished[line]) {
             owner[line] = "";
@@ -125,7 +128,7 @@ final class LineFeeder {
         }
     }
 
-    /** Lines that this member has received and not answered. */
+    /** Returns the lines that were assigned to the given member and have not been answered. */
     List<Integer> pendingAt(String member) {
         return java.util.stream.IntStream.range(0, next)
                 .filter(line -> !finished[line] && owner[line].equals(member))
@@ -149,7 +152,7 @@ final class LineFeeder {
         return lines.size();
     }
 
-    /** How often a line had to be given to another member because the first had certainly lost it. */
+    /** Returns how often a line was resubmitted because the earlier submission had certainly failed. */
     int resubmitted() {
         return resubmitted;
     }

@@ -14,7 +14,10 @@ public final class Main {
 
     private Main() {}
 
-    /** Returns the exit code, which is 0 only if all checks have passed. The launcher calls this by reflection. */
+    /**
+     * Runs the demo and returns the exit code, which is 0 only if all checks have passed. The launcher calls this
+     * method by reflection.
+     */
     public static int run(Path base, CommandLine line, int columns) throws InterruptedException {
         try {
             Options options = Options.of(base, line, columns);
@@ -28,7 +31,7 @@ public final class Main {
         }
     }
 
-    /** Some exceptions of the file system have only the path as their message. */
+    /** Describes an exception. The class name is added for file system exceptions whose message is only a path. */
     private static String reason(IOException e) {
         boolean bare = e instanceof FileSystemException file && file.getReason() == null;
         return bare ? e.getMessage() + ": " + e.getClass().getSimpleName() : String.valueOf(e.getMessage());
@@ -101,7 +104,10 @@ public final class Main {
         }
     }
 
-    /** However the demo ends, no container outlives it unless the user has asked for that. */
+    /**
+     * Stops all containers, so that none outlives the demo however it ends. Does nothing if the user has asked to keep
+     * them running.
+     */
     private static void clean(DemoRun run, AtomicBoolean leave) {
         if (leave.getAndSet(true)) {
             return;

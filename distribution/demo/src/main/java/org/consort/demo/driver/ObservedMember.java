@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.demo.DriverConnection;
 
-/** What the driver knows of one member. */
+/** The driver's record of one member's state. */
 final class ObservedMember {
 
-    /** What the driver has done to it. */
+    /** The fault that the driver has injected into the member. */
     enum Fault {
-        /** Nothing yet: it is starting, or in the group. */
+        /** No fault: the member is starting, or is in the group. */
         NONE("up"),
-        /** SIGKILL. */
+        /** The member's process was killed with SIGKILL. */
         KILLED("killed"),
-        /** SIGSTOP. */
+        /** The member's process was paused with SIGSTOP. */
         PAUSED("paused");
 
         private final String word;
@@ -32,9 +32,9 @@ final class ObservedMember {
     /**
      * The view that the member reported last.
      *
-     * @param number of the view; 0 before the first
+     * @param number the number of the view; 0 before the first view
      * @param self the member's own identity
-     * @param members identities, the oldest first
+     * @param members the identities of the view's members, oldest first
      */
     record ReportedView(long number, String self, List<String> members) {
         boolean has(String identity) {
@@ -85,7 +85,10 @@ final class ObservedMember {
         fault = what;
     }
 
-    /** It continues where it was paused, and has yet to learn what the others have decided meanwhile. */
+    /**
+     * Records that the member was resumed after a pause. It has yet to learn what the other members have decided in the
+     * meantime.
+     */
     void resume() {
         fault = Fault.NONE;
         state = "RESUMED";
@@ -95,7 +98,7 @@ final class ObservedMember {
         return fault;
     }
 
-    /** Its state in the group, or what the driver has done to it. */
+    /** Returns the member's state in the group, or the fault that the driver has injected. */
     String state() {
         return fault == Fault.NONE ? state : fault.toString();
     }
@@ -124,7 +127,7 @@ final class ObservedMember {
         outstanding = 0;
     }
 
-    /** Whether it is in the group and answers. */
+    /** Returns true if the member has no injected fault and is active in the group. */
     boolean isUp() {
         return fault == Fault.NONE && state.equals("ACTIVE") && view.hasSelf();
     }

@@ -11,14 +11,14 @@ import org.consort.commands.CommandLine;
  *
  * @param base the distribution
  * @param members how many containers form the group
- * @param transport that carries the group's frames
+ * @param transport the transport that carries the group's frames
  * @param input the text
  * @param rate lines per second; empty for a rate at which the text lasts through all faults
  * @param formSeconds how long the group may take to form; empty if that is only reported
  * @param folder where the homes are created; empty for a new temporary folder
- * @param protocols those that the group switches to, before it returns to the ring
+ * @param protocols the protocols that the group switches to before it returns to the ring
  * @param keepRunning whether the group is left running at the end
- * @param columns of the live display; 0 to print plain lines
+ * @param columns the width of the live display; 0 to print plain lines
  */
 record Options(
         Path base,
@@ -32,7 +32,11 @@ record Options(
         boolean keepRunning,
         int columns) {
 
-    /** @throws IllegalArgumentException if an option is invalid */
+    /**
+     * Parses the options.
+     *
+     * @throws IllegalArgumentException if an option is invalid
+     */
     static Options of(Path base, CommandLine line, int columns) {
         String transport = line.value("--transport").orElse("tcp");
         Path input = line.value("--input").map(Path::of).orElse(base.resolve("demo/paradise-lost.txt"));

@@ -20,7 +20,10 @@ final class ProtocolChange {
         this.result = result;
     }
 
-    /** Has the first of these members propose the changes, and waits until all have made them. */
+    /**
+     * Switches the group to each of the protocols in turn, and back to the ring. The first member proposes each change,
+     * and the method waits until all members have made it.
+     */
     void thereAndBack(List<String> protocols, List<ObservedMember> members) throws InterruptedException {
         List<String> path = new ArrayList<>(List.of("ring", "ring"));
         path.addAll(1, protocols);
@@ -66,14 +69,17 @@ final class ProtocolChange {
         return haveAll(pauses, protocol, count);
     }
 
-    /** Whether all run on the protocol and have delivered something over it. Only then is a pause over and counted. */
+    /**
+     * Returns true if all members run on the protocol and have delivered something over it. A member counts a pause
+     * only after such a delivery has ended it.
+     */
     private static boolean haveAll(List<Pause> pauses, String protocol, int count) {
         return pauses.stream().allMatch(pause -> pause.protocol().equals(protocol) && pause.count() >= count);
     }
 
     /**
-     * A member's report of its last change: the protocol, how many changes it has counted, and the pause of the last
-     * one.
+     * A member's report of its last stack change: the current protocol, the number of changes that it has counted, and
+     * the length of the last pause.
      */
     private record Pause(String protocol, int count, long micros) {
         static Pause of(ObservedMember member) {

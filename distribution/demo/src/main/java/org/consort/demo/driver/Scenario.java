@@ -16,15 +16,18 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Scenario {
 
-    /** Far more than any step should take. When it expires, the demo has failed, and reports the step. */
+    /**
+     * The timeout of each step, which is far more than any step should take. When it expires, the demo fails and
+     * reports the step.
+     */
     private static final double TIMEOUT_SECONDS = 30;
 
-    /** For this long after a view, a fault may still affect deliveries. */
+    /** How long after a view change a fault may still affect deliveries. */
     private static final long AFTER_MICROS = 1_000_000;
 
     /**
-     * About the time in which a line is ordered, so that some of the lines in flight are in the log then, and some are
-     * not.
+     * The delay between a burst of lines and the kill. It is about the time needed to order a line, so that some of the
+     * lines in flight reach the log and some do not.
      */
     private static final long HALFWAY_NANOS = 1_500_000;
 
@@ -89,7 +92,10 @@ final class Scenario {
                 Runtime.getRuntime().availableProcessors());
     }
 
-    /** On a busy machine, a member may be blocked for a moment. One more fault could then cost the majority. */
+    /**
+     * Waits until all members are active. On a busy machine, a member may be blocked for a moment, and injecting a
+     * fault then could cost the group its majority.
+     */
     private void awaitWholeGroup() throws InterruptedException {
         run.await("all members active", TIMEOUT_SECONDS, () -> up().size() == options.members());
     }
@@ -107,7 +113,8 @@ final class Scenario {
         String identity = oldest.view().self();
         long at = wallMicros();
         screen.printEvent("kill -9 " + oldest.container().pid() + ": " + oldest.name() + ", the oldest member");
-        // Only the log can show what becomes of the lines that are in flight now.
+        // Send a burst, so that lines are in flight during the kill. Only the log can then show whether they were
+        // ordered.
         run.feeder().burst(run.members());
         LockSupport.parkNanos(HALFWAY_NANOS);
         oldest.recordFault(ObservedMember.Fault.KILLED);

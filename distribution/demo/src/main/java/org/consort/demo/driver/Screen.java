@@ -40,7 +40,7 @@ final class Screen {
         print(String.format(Locale.ROOT, "%7.2f s  %s", seconds(), event), EVENT_INDENT);
     }
 
-    /** Prints a line, broken between words if the terminal is narrower. */
+    /** Prints a line, wrapped between words if it is wider than the terminal. */
     void print(String line) {
         print(line, LINE_INDENT);
     }
@@ -92,7 +92,7 @@ final class Screen {
         }
     }
 
-    /** Removes the block. */
+    /** Removes the live status block from the screen. */
     void end() {
         erase();
         block = List.of();

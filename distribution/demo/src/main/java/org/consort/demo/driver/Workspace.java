@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.internal.FileTrees;
 
-/** The demo's folder. It has a home for each container, made from the distribution, on free ports. */
+/**
+ * The demo's folder. It contains a home for each container, created from the distribution and configured with free
+ * ports.
+ */
 final class Workspace {
 
     /** The group that the members form. */
@@ -46,7 +49,7 @@ final class Workspace {
         return folder.resolve("driver.sock");
     }
 
-    /** Makes the home of a container. Numbers start at 0. */
+    /** Creates the home of a container. Container numbers start at 0. */
     Path home(int number, String name) throws IOException {
         Path home = folder.resolve(name);
         Path etc = Files.createDirectories(home.resolve("etc"));
@@ -82,7 +85,7 @@ final class Workspace {
         return home;
     }
 
-    /** Deletes all of it. */
+    /** Deletes the demo's folder with all its contents. */
     void clear() throws IOException {
         FileTrees.delete(folder);
     }

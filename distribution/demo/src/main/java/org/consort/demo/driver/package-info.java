@@ -3,7 +3,7 @@
  * of them, and checks the result.
  *
  * <p>Read {@link org.consort.demo.driver.Scenario} first. Everything runs on the main thread. Other threads read the
- * members' messages and pass them to it through one queue.
+ * members' messages and pass them to the main thread through one queue.
  */
 @NullMarked
 package org.consort.demo.driver;

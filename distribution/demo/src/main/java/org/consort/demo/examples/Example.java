@@ -23,7 +23,7 @@ interface Example {
 
     /**
      * Joins the group, and runs the example. The process stays a member until its standard input is closed, because the
-     * others may need its state.
+     * other members may need its state.
      *
      * @param arguments the number of this member, and the ports of all members
      */

@@ -11,14 +11,18 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * An entry of Ratis's log: {@code origin 4 | number 8 | kind 1 | operation}.
+ * An entry of Ratis's log. Its encoding, with field sizes in bytes, is {@code origin 4 | number 8 | kind 1 |
+ * operation}.
  *
- * @param origin the ordinal of the member that submitted it
- * @param number counts that member's commands in this epoch, from 1
+ * @param origin the ordinal of the member that submitted the command
+ * @param number the sequence number among that member's commands in this epoch, starting at 1
  */
 record Command(int origin, long number, Operation operation) {
 
-    /** Enough for a block, and small enough for an {@code AppendEntries} request. */
+    /**
+     * The maximum size of a command. It is large enough for a block, and small enough for an {@code AppendEntries}
+     * request.
+     */
     static final int LIMIT_BYTES = Block.LIMIT_BYTES + 64;
 
     private enum Kind {
@@ -33,23 +37,29 @@ record Command(int origin, long number, Operation operation) {
     sealed interface Operation {}
 
     /**
-     * The first command of each member that begins the epoch. It tells a joiner that replays the log who these members
-     * were.
+     * The first command of each member that begins the epoch. A joiner that replays the log learns the epoch's initial
+     * members from it.
      */
     record Start(long view, int nextOrdinal, List<Integer> ordinals) implements Operation {}
 
     record Deliver(Block block) implements Operation {}
 
-    /** The origin has applied the log up to this {@linkplain OrderingState#offset offset}. */
+    /** Reports that the origin has applied the log up to this {@linkplain OrderingState#offset offset}. */
     record Progress(long offset) implements Operation {}
 
-    /** Adds a member. Valid only in the view with this number, against which the origin has checked it. */
+    /**
+     * Adds a member. The command is valid only in the view with this number, because the origin has checked the join
+     * against that view.
+     */
     record Join(long view, Member joiner) implements Operation {}
 
-    /** Asks the present and all later leaders to remove the origin. */
+    /** Asks the current leader, and any later leader, to remove the origin from the group. */
     record Leave() implements Operation {}
 
-    /** Removes a member that has no vote. Valid only in this term, because the next leader may give it one. */
+    /**
+     * Removes a member that is not a voter. The command is valid only in this term, because the next leader may make
+     * the member a voter again.
+     */
     record Remove(long term, int ordinal) implements Operation {}
 
     byte[] encode() {
@@ -77,7 +87,7 @@ record Command(int origin, long number, Operation operation) {
     }
 
     /**
-     * Reads a command. Its block shares the array.
+     * Reads a command. The block of a {@code Deliver} command refers to the given array instead of copying it.
      *
      * @throws MalformedException if the bytes are not a command
      */

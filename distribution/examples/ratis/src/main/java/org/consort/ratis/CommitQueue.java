@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ratis's state machine. It passes committed entries and installed snapshots to the group's thread, and stores the
- * snapshots that it gets from there. While the queue is full, further entries wait in Ratis's log.
+ * snapshots that the group's thread provides. While the queue is full, further entries wait in Ratis's log.
  */
 final class CommitQueue extends BaseStateMachine {
 
@@ -59,7 +59,7 @@ final class CommitQueue extends BaseStateMachine {
                 false);
     }
 
-    // ---- the group's thread
+    // ---- methods called on the group's thread
 
     List<LogEntry> drain() {
         List<LogEntry> entries = new ArrayList<>();
@@ -67,7 +67,10 @@ final class CommitQueue extends BaseStateMachine {
         return entries;
     }
 
-    /** Lets Ratis delete the log up to this snapshot, after the next entry. */
+    /**
+     * Offers a snapshot to Ratis, which may then delete its log up to that snapshot. Ratis stores the snapshot after it
+     * has applied the next entry.
+     */
     void compact(LogEntry snapshot) {
         unstored.clear();
         unstored.add(snapshot);
@@ -79,7 +82,7 @@ final class CommitQueue extends BaseStateMachine {
         committed.clear();
     }
 
-    // ---- Ratis's threads
+    // ---- methods called on Ratis's threads
 
     @Override
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage files) throws IOException {
@@ -122,7 +125,7 @@ final class CommitQueue extends BaseStateMachine {
         return snapshot.index();
     }
 
-    /** The leader has sent a snapshot. {@link #reinitialize} follows. */
+    /** Called by Ratis when the leader has sent a snapshot. Ratis calls {@link #reinitialize} next. */
     @Override
     public void pause() {
         getLifeCycle().transitionIfValid(LifeCycle.State.PAUSING);
@@ -139,7 +142,8 @@ final class CommitQueue extends BaseStateMachine {
     }
 
     /**
-     * The storage would list its directory at each call until it has a snapshot, and Ratis asks before each request.
+     * Returns the latest snapshot from a field. Ratis calls this before each request, and the storage would list its
+     * directory on every call until it has a snapshot.
      */
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {

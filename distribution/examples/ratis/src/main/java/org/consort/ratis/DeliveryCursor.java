@@ -32,7 +32,7 @@ final class DeliveryCursor {
         return copy;
     }
 
-    /** Moves past the next entry, and returns what there is to deliver. */
+    /** Applies the next entry of Ratis's log, and returns the block or view that this member must deliver, if any. */
     Optional<UndeliveredTail.Entry> advance(LogEntry entry) {
         raftIndex = entry.index();
         if (entry.isSnapshot()) {
@@ -40,7 +40,8 @@ final class DeliveryCursor {
             hasGap |= hasReachedView();
             return Optional.empty();
         }
-        // A joiner has received everything up to its first view from the host.
+        // Deliver nothing up to a joiner's first view, because the joiner has already received those entries from the
+        // host.
         boolean isNew = hasReachedView() && !hasGap;
         return state.apply(entry).filter(operation -> isNew).flatMap(this::translate);
     }
@@ -78,7 +79,10 @@ final class DeliveryCursor {
         return state.view() >= view.number();
     }
 
-    /** Whether a snapshot has replaced entries that this member had to deliver. It then delivers nothing more. */
+    /**
+     * Returns true if a snapshot has replaced entries that this member still had to deliver. The member then delivers
+     * nothing more.
+     */
     boolean hasGap() {
         return hasGap;
     }
@@ -96,7 +100,7 @@ final class DeliveryCursor {
         return nextIndex;
     }
 
-    /** The index of the last entry that was applied, in Ratis's log. */
+    /** Returns the index in Ratis's log of the last entry that was applied. */
     long raftIndex() {
         return raftIndex;
     }

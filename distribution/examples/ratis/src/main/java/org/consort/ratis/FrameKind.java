@@ -1,6 +1,9 @@
 package org.consort.ratis;
 
-/** A frame is {@code kind 1 | timeline 8 | number 8 | length 4 | bytes}. */
+/**
+ * The kinds of frames. The encoding of a frame, with field sizes in bytes, is {@code kind 1 | timeline 8 | number 8 |
+ * length 4 | bytes}.
+ */
 enum FrameKind {
     // Ratis's requests and their replies. The number identifies the call, and the bytes are Ratis's protobuf message.
     REQUEST_VOTE,
@@ -9,15 +12,15 @@ enum FrameKind {
     START_LEADER_ELECTION,
     REPLY,
 
-    /** A {@link Command} for the leader. */
+    /** A frame that carries a {@link Command} to the leader. */
     SUBMIT,
 
-    /** Ratis did not take a command. */
+    /** A frame that reports that Ratis did not accept a command. */
     REJECTED,
 
     /**
-     * The view with this number does not contain the receiver. Ratis sends it no more entries, so it can't see that
-     * itself.
+     * A frame that notifies the receiver that it is not in the view with this number. The receiver cannot see that in
+     * the log, because Ratis sends it no more entries.
      */
     REMOVED
 }

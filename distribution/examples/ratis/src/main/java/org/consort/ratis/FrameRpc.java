@@ -44,12 +44,15 @@ import org.consort.spi.Blocking;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis's RPC on the group's transport. Ratis calls it on its own threads, which wait for the replies. */
+/**
+ * Implements Ratis's RPC on top of the group's transport. Ratis calls it on its own threads, which block until the
+ * replies arrive.
+ */
 final class FrameRpc implements ServerFactory, RaftServerRpc {
 
     private static final String PARAMETER = "consort.rpc";
 
-    /** Ratis creates this class by its name. */
+    /** The RPC type, which Ratis instantiates by its class name. */
     public static final class Type implements RpcType {
         @Override
         public String name() {
@@ -62,7 +65,7 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         }
     }
 
-    /** An incoming request. It returns the reply, and may block. */
+    /** An incoming request. Executing it produces the reply, and may block. */
     interface Request {
         CompletableFuture<? extends MessageLite> execute(RaftServer server) throws IOException;
     }
@@ -84,7 +87,10 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         this.settings = settings;
     }
 
-    /** The ID includes the incarnation, so a process that has lost its log never votes under its old identity. */
+    /**
+     * Returns the Ratis peer ID of a member. The ID includes the incarnation, so a process that has lost its log never
+     * votes under its old identity.
+     */
     static RaftPeerId peerId(MemberId member) {
         return RaftPeerId.valueOf(member.name() + "#" + Long.toHexString(member.incarnation()));
     }
@@ -108,20 +114,22 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         switch (kind) {
             case REQUEST_VOTE -> {
                 var request = parse(RequestVoteRequestProto.parser(), bytes);
-                // Ratis ignores the vote of a server with an empty log, which may have lost its disk. Ours has only
-                // missed the first entry, and may be needed for a majority. The host decides when a member ends.
+                // Clear two fields of the reply. Ratis ignores the vote of a server whose log is empty, because that
+                // server may have lost its disk. Here such a server has only missed the first entry, and may be needed
+                // for a majority. The shutdown flag is cleared because the host decides when a member stops.
                 return server -> CompletableFuture.completedFuture(server.requestVote(request).toBuilder()
                         .clearLastEntry()
                         .clearShouldShutdown()
                         .build());
             }
             case APPEND_ENTRIES -> {
-                // An initializing server refuses to vote. If the leader dies while it adds that server, the others
-                // may need its vote already.
+                // Clear the initializing flag, because an initializing server refuses to vote. If the leader dies while
+                // it is adding that server, the other members may already need its vote.
                 var request = parse(AppendEntriesRequestProto.parser(), bytes).toBuilder()
                         .clearInitializing();
                 if (!request.hasPreviousLog()) {
-                    // Ratis would commit one entry more than it has compared with the leader's.
+                    // Withhold the commit index, because Ratis would otherwise commit one entry more than it has
+                    // matched against the leader's log.
                     request.setLeaderCommit(RaftLog.INVALID_LOG_INDEX);
                 }
                 return server -> append(server, request.build());
@@ -139,8 +147,8 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
     }
 
     /**
-     * When Ratis truncates its log, it forgets the changes of voters in the same request. So a separate request
-     * truncates it first.
+     * Appends entries. If they conflict with the local log, a separate request truncates the log first, because Ratis
+     * loses any change of voters that is in the same request as a truncation.
      */
     private static CompletableFuture<AppendEntriesReplyProto> append(
             RaftServer server, AppendEntriesRequestProto request) throws IOException {
@@ -159,7 +167,10 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         return server.appendEntriesAsync(request);
     }
 
-    /** Ratis refuses the snapshot of a deposed leader, but would still adopt its voters. */
+    /**
+     * Installs a snapshot. The voter configuration is removed from a deposed leader's request, because Ratis would
+     * refuse the snapshot but still adopt its voters.
+     */
     private static MessageLite install(RaftServer server, InstallSnapshotRequestProto request) throws IOException {
         long term = division(server, request.getServerRequest()).getInfo().getCurrentTerm();
         var checked = request.toBuilder();
@@ -188,7 +199,7 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         }
     }
 
-    /** Fails the calls to a member. */
+    /** Fails all pending calls to a member whose link is down. */
     void linkDown(MemberId peer) {
         calls.values().stream()
                 .filter(call -> call.callee().equals(peer))
@@ -248,11 +259,11 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
     public void handleException(RaftPeerId follower, Exception e, boolean reconnect) {
         LogAppender appender = appenders.get(follower);
         if (appender != null && appender.getLeaderState().isFollowerBootstrapping(appender.getFollower())) {
-            // A busy leader checks the progress of a new server only on this event. It would wait for a dead one
-            // forever, and refuse all other changes.
+            // Fake a successful append, because a busy leader checks the progress of a new server only on that event.
+            // Otherwise it would wait forever for a dead server, and refuse all other membership changes.
             appender.getLeaderState().onFollowerSuccessAppendEntries(appender.getFollower());
         }
-        // Ratis repeats a failed snapshot without a delay.
+        // Pause here, because Ratis retries a failed snapshot transfer without any delay.
         LockSupport.parkNanos(settings.electionNanos() / 8);
     }
 
@@ -264,7 +275,7 @@ final class FrameRpc implements ServerFactory, RaftServerRpc {
         return appender;
     }
 
-    // ---- there are no addresses, and the host keeps the links
+    // ---- trivial methods: this RPC has no addresses, and the host manages the links
 
     @Override
     public RaftServerRpc newRaftServerRpc(RaftServer server) {

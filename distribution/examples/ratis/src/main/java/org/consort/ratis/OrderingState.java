@@ -8,12 +8,16 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The replicated state of the adapter, which decides whether a committed command takes effect. Only each member's next
- * command does, so members may repeat their commands to any leader at any time (Ongaro 2014, §6.3).
+ * The replicated state of the adapter, which decides whether a committed command takes effect. A command takes effect
+ * only if it has its member's next sequence number, so members may resend their commands to any leader at any time
+ * (Ongaro 2014, §6.3).
  */
 final class OrderingState {
 
-    /** Ratis keeps a record of each entry in memory, so a limit of the log must also bound the number of entries. */
+    /**
+     * The number of bytes that each entry counts in addition to its size. Ratis keeps a record of each entry in memory,
+     * so the size limit of the log must also bound the number of entries.
+     */
     private static final int ENTRY_OVERHEAD_BYTES = 4096;
 
     private static final class Session {
@@ -22,7 +26,7 @@ final class OrderingState {
         boolean isLeaving;
     }
 
-    /** By ordinal, for the members of the view. */
+    /** The session of each member of the view, by ordinal. */
     private final Map<Integer, Session> sessions = new TreeMap<>();
 
     private long view;
@@ -36,7 +40,8 @@ final class OrderingState {
     Optional<Command.Operation> apply(LogEntry entry) {
         Command command = Command.decode(entry.bytes());
         Command.Operation operation = command.operation();
-        // Reports do not count, or those of a large group would cause further reports.
+        // Progress reports do not advance the offset. Otherwise the reports of a large group would trigger further
+        // reports.
         offset += operation instanceof Command.Progress ? 0 : entry.bytes().length + ENTRY_OVERHEAD_BYTES;
         if (view == 0 && operation instanceof Command.Start start) {
             view = start.view();
@@ -86,7 +91,7 @@ final class OrderingState {
         return offset;
     }
 
-    /** No member needs the log before this offset. */
+    /** Returns the lowest offset that any member has reported. No member needs the log before it. */
     long offsetOfSlowest() {
         long least = offset;
         for (Session session : sessions.values()) {
@@ -95,7 +100,7 @@ final class OrderingState {
         return least;
     }
 
-    /** How far a member is behind, in bytes, going by its last report. */
+    /** Returns how far a member is behind, in bytes, according to its last progress report. */
     long lagBytes(int ordinal) {
         Session session = sessions.get(ordinal);
         return session == null ? 0 : offset - session.appliedOffset;

@@ -13,14 +13,17 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.EngineContext;
 import org.consort.spi.transport.Channel;
 
-/** Sends frames. Only the group's thread may use the transport, so those of other threads wait here. */
+/** Sends frames. Only the group's thread may use the transport, so frames from other threads are queued here. */
 final class Outbox {
 
     static final byte[] NO_BYTES = {};
 
     record Envelope(MemberId to, FrameKind kind, long number, byte[] bytes) {}
 
-    /** Each call of Ratis has at most one frame here, so the queue is bounded by the number of calls. */
+    /**
+     * The frames that other threads have posted. Each pending Ratis call has at most one frame here, so the queue is
+     * bounded by the number of calls.
+     */
     private final Queue<Envelope> queue = new ConcurrentLinkedQueue<>();
 
     private final EngineContext context;
@@ -31,20 +34,20 @@ final class Outbox {
         this.timeline = timeline;
     }
 
-    /** Queues a frame. Any thread. */
+    /** Queues a frame. May be called on any thread. */
     void post(Envelope envelope) {
         queue.add(envelope);
         context.wakeUp();
     }
 
-    /** Drops a frame if it is still queued. Any thread. */
+    /** Drops a frame if it is still queued. May be called on any thread. */
     void cancel(Envelope envelope) {
         queue.remove(envelope);
     }
 
     /**
-     * Sends the queued frames, in order for each receiver. Those for a full link stay, and those without a link go to
-     * the consumer.
+     * Sends the queued frames, in order for each receiver. A frame stays queued if its link is full, and is passed to
+     * {@code undeliverable} if there is no link.
      */
     void flush(Consumer<Envelope> undeliverable) {
         Set<MemberId> busy = new HashSet<>();
@@ -62,7 +65,7 @@ final class Outbox {
         }
     }
 
-    /** Sends a frame at once. */
+    /** Sends a frame immediately, bypassing the queue. */
     Channel.Offer send(Envelope envelope) {
         int length = envelope.bytes().length;
         Frame frame = context.newFrame()

@@ -8,14 +8,14 @@ import java.util.function.Predicate;
 import org.consort.spi.protocol.Block;
 
 /**
- * This member's commands that are not applied yet. It sends them to the leader, and repeats them whenever one may have
- * been lost.
+ * This member's commands that are not applied yet. This class sends them to the leader, and resends them whenever a
+ * command may have been lost.
  */
 final class PendingCommands {
 
     /**
-     * The most commands in flight. An entry is expensive in Ratis, and while the window is full, the host packs larger
-     * blocks.
+     * The maximum number of commands in flight. It is small because each entry is expensive in Ratis, and the host
+     * packs larger blocks while the window is full.
      */
     static final int WINDOW = 4;
 
@@ -50,7 +50,7 @@ final class PendingCommands {
         commands.add(new Command(origin, ++lastNumber, operation));
     }
 
-    /** Forgets the commands up to this number. */
+    /** Forgets the commands up to this number, because they have been applied. */
     void applied(long number, long nowNanos) {
         while (!commands.isEmpty() && commands.element().number() <= number) {
             if (commands.remove().operation() instanceof Command.Deliver deliver) {
@@ -61,7 +61,7 @@ final class PendingCommands {
         }
     }
 
-    /** Passes the commands that are due to the leader, until it returns false. */
+    /** Passes the commands that are due to {@code leader}, and stops when that predicate returns false. */
     void send(Predicate<byte[]> leader, long nowNanos) {
         for (Command command : commands) {
             if (command.number() > sentNumber) {
@@ -74,13 +74,16 @@ final class PendingCommands {
         }
     }
 
-    /** Makes all commands due again. */
+    /** Marks all commands as unsent, so that they are sent again. */
     void rewind() {
         sentNumber = 0;
         resendNanos = Long.MAX_VALUE;
     }
 
-    /** The leader did not take a command. Most often it has just been elected, and is not ready yet. */
+    /**
+     * Schedules an early resend after the leader has rejected a command. Usually the leader has just been elected and
+     * is not ready yet.
+     */
     void rejected(long nowNanos) {
         attempts = 0;
         resendNanos = Math.min(resendNanos, nowNanos + REJECTED_RETRY_NANOS);

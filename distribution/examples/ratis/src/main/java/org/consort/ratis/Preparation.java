@@ -14,8 +14,9 @@ import org.consort.spi.protocol.EngineContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out whether this node can run Ratis. It checks the disk, and has a group of one commit an entry. That loads
- * Ratis's classes, which would otherwise add a second or two to the pause of the first switch.
+ * Checks whether this node can run Ratis. It checks the disk, and commits an entry in a trial group with one member.
+ * The trial also loads Ratis's classes, which would otherwise add a second or two to the pause of the first switch to
+ * Ratis.
  */
 final class Preparation {
 

@@ -6,12 +6,12 @@ import java.util.stream.Stream;
 import org.consort.MemberId;
 
 /**
- * What a server knows about its Raft group.
+ * One server's view of its Raft group.
  *
- * @param canReconfigure whether it leads, has queued all entries of earlier terms, and has no change of voters or
- *     leader in progress
- * @param voters those of its latest configuration; empty before it has one
- * @param oldVoters the other half of a joint configuration; otherwise empty
+ * @param canReconfigure whether the server is the leader, has queued all entries of earlier terms, and has no change of
+ *     voters or leader in progress
+ * @param voters the voters in the server's latest configuration; empty before it has a configuration
+ * @param oldVoters the former voters if the configuration is joint; otherwise empty
  */
 record RaftStatus(
         long term, Optional<MemberId> leader, boolean canReconfigure, Set<MemberId> voters, Set<MemberId> oldVoters) {

@@ -47,7 +47,10 @@ public final class RatisFactory implements ProtocolFactory {
         return new RatisProtocol(RatisSettings.of(settings), self, context, workers);
     }
 
-    /** Ratis loads classes while it shuts down, which fails once the bundle is gone. */
+    /**
+     * Waits until all servers have shut down. Ratis loads classes during its shutdown, which would fail once the bundle
+     * is gone.
+     */
     @Deactivate
     void awaitShutdown() throws InterruptedException {
         workers.awaitTermination();

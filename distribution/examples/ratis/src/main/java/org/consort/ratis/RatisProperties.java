@@ -17,7 +17,10 @@ import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.consort.spi.protocol.ProtocolContext;
 
-/** Ratis's configuration. Its defaults suit one large server for each process; here, a small heap may have several. */
+/**
+ * Builds Ratis's configuration. Its defaults suit one large server per process, whereas here several servers may share
+ * a small heap.
+ */
 final class RatisProperties {
 
     /** A request with this many bytes of entries fits into a frame, even with a tag and a length for each. */
@@ -33,23 +36,26 @@ final class RatisProperties {
         TimeDuration election = TimeDuration.valueOf(settings.electionNanos() / 1_000_000, TimeUnit.MILLISECONDS);
         Rpc.setTimeoutMin(p, election);
         Rpc.setTimeoutMax(p, election.multiply(2));
-        // The oldest member campaigns at once. A second candidate would only disturb it while the servers start.
+        // Delay the first election timeout. The oldest member starts an election immediately, and a second candidate
+        // would only disturb it while the servers start.
         Rpc.setFirstElectionTimeoutMin(p, election.multiply(4));
         Rpc.setFirstElectionTimeoutMax(p, election.multiply(6));
         LeaderElection.setLeaderStepDownWaitTime(p, election.multiply(4));
-        // The host decides what happens to a member after a long pause.
+        // Keep Ratis from closing itself after a long JVM pause, because the host decides what happens to such a
+        // member.
         RaftServerConfigKeys.setCloseThreshold(p, TimeDuration.ONE_DAY.multiply(365));
 
-        // The default pools hand over each task by yielding in a loop, which is very slow on a busy machine.
+        // Use fixed thread pools. The default cached pools hand over each task by yielding in a loop, which is very
+        // slow on a busy machine.
         ThreadPool.setClientCached(p, false);
         ThreadPool.setClientSize(p, 1);
         ThreadPool.setServerCached(p, false);
         ThreadPool.setServerSize(p, 2);
-        // Requests arrive one at a time.
+        // Composing append requests is unnecessary, because requests arrive one at a time.
         Log.setAppendEntriesComposeEnabled(p, false);
 
-        // Nobody reads these files after a crash, but commits still wait for the disk. Ratis's "unsafe flush" would
-        // only queue the syncs, and wait for all of them at the end of a segment or a term.
+        // These files are never read after a crash, but commits still wait for the disk. Ratis's "unsafe flush" would
+        // not help: it only queues the syncs, and waits for all of them at the end of a segment or a term.
         Log.setSegmentSizeMax(p, SizeInBytes.valueOf(settings.segmentBytes()));
         Log.setPreallocatedSize(p, SizeInBytes.valueOf("4KB"));
         Log.setSegmentCacheNumMax(p, 2);
@@ -59,10 +65,11 @@ final class RatisProperties {
         Log.Appender.setBufferElementLimit(p, 4096);
         Log.Appender.setSnapshotChunkSizeMax(p, SizeInBytes.valueOf(APPEND_BYTES));
         Write.setByteLimit(p, SizeInBytes.valueOf("32MB"));
-        // OrderingState filters duplicates.
+        // Ratis's retry cache can expire quickly, because OrderingState filters duplicates.
         RetryCache.setExpiryTime(p, TimeDuration.ONE_SECOND);
 
-        // Ratis asks for a snapshot after every entry, and CommitQueue has one whenever all members have advanced.
+        // Let Ratis ask for a snapshot after every entry. CommitQueue provides one only when all members have advanced
+        // far enough.
         Snapshot.setAutoTriggerEnabled(p, true);
         Snapshot.setAutoTriggerThreshold(p, 1);
         Log.setPurgeUptoSnapshotIndex(p, true);

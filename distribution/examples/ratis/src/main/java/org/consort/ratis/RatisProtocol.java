@@ -31,13 +31,15 @@ import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The adapter of one member for one epoch.
+ * The Ratis adapter of one member for one epoch.
  *
- * <p>A block becomes one of the {@link PendingCommands}, and goes to the leader's {@link RatisServer}. Ratis replicates
- * it through {@link FrameRpc}, and commits it into each member's {@link CommitQueue}. {@link #flush} takes it from
- * there, and delivers it unless the {@link OrderingState} has seen it before.
+ * <p>A submitted block becomes one of the {@link PendingCommands}, and is sent to the leader's {@link RatisServer}.
+ * Ratis replicates the command through {@link FrameRpc}, and commits it into each member's {@link CommitQueue}.
+ * {@link #flush} takes the command from that queue, and delivers its block unless the {@link OrderingState} identifies
+ * it as a duplicate.
  */
-@SuppressWarnings("NullAway.Init") // The host calls start before the methods that need its fields.
+// The host calls start(), which initializes the fields, before any method that uses them.
+@SuppressWarnings("NullAway.Init")
 final class RatisProtocol implements EngineProtocol {
 
     private final RatisSettings settings;
@@ -47,13 +49,16 @@ final class RatisProtocol implements EngineProtocol {
     private final Set<MemberId> suspects = new TreeSet<>();
     private final Set<MemberId> dead = new HashSet<>();
 
-    /** The members whose commands Ratis has refused. Any thread. */
+    /**
+     * The members whose commands Ratis has refused, and which have not been notified yet. Any thread may add to this
+     * set.
+     */
     private final Set<MemberId> rejected = ConcurrentHashMap.newKeySet();
 
-    /** By offset: the snapshots that some member has not passed yet. */
+    /** The snapshots that are held back because some member has not passed them yet, by log offset. */
     private final NavigableMap<Long, LogEntry> snapshots = new TreeMap<>();
 
-    /** The members that new blocks wait for, and since when. */
+    /** The members that new blocks must wait for, each with the time at which the wait began. */
     private final Map<MemberId, Long> awaited = new HashMap<>();
 
     private @Nullable Preparation preparation;
@@ -209,7 +214,8 @@ final class RatisProtocol implements EngineProtocol {
     }
 
     /**
-     * Ratis does not report that it has lost its leader, or has shut down. The burst that follows this call finds out.
+     * Polls Ratis periodically, because Ratis does not report that it has lost its leader or has shut down. The flush
+     * that follows this call detects both.
      */
     @Override
     public void onDeadline(long nowNanos) {
@@ -243,7 +249,7 @@ final class RatisProtocol implements EngineProtocol {
         }
         outbox.flush(lost -> rpc.linkDown(lost.to()));
         if (!entries.isEmpty() || canSubmit() && !accepted) {
-            // The host submits before this call, so it needs another turn.
+            // Request another turn, because the host submits new blocks before it calls flush().
             context.wakeUp();
         }
     }
@@ -284,7 +290,7 @@ final class RatisProtocol implements EngineProtocol {
         }
         for (Member member : before.members()) {
             if (!view.contains(member.id())) {
-                // If this is lost, the member learns of the view from the host's heartbeats.
+                // If this frame is lost, the removed member learns of the view from the host's heartbeats.
                 outbox.send(new Outbox.Envelope(member.id(), FrameKind.REMOVED, view.number(), Outbox.NO_BYTES));
                 suspects.remove(member.id());
                 dead.remove(member.id());
@@ -295,8 +301,8 @@ final class RatisProtocol implements EngineProtocol {
     }
 
     /**
-     * A snapshot can't replace the blocks that a member has to deliver. So Ratis gets one only when all members have
-     * reported that they are past it.
+     * Takes a snapshot after each segment, and passes it to Ratis only when all members have reported that they are
+     * past it. A snapshot cannot replace the blocks that a member still has to deliver.
      */
     private void compact(LogEntry last) {
         OrderingState state = cursor.state();
@@ -310,8 +316,9 @@ final class RatisProtocol implements EngineProtocol {
     }
 
     /**
-     * New blocks wait for a member that is too far behind, which bounds the log. They also wait for a joiner's vote:
-     * until then, a commit has fewer copies than the view suggests.
+     * Updates the members that new blocks must wait for. Blocks wait for a member that is too far behind, which bounds
+     * the log. They also wait until a joiner is a voter, because until then a committed entry has fewer copies than the
+     * view suggests.
      */
     private void updateAwaited(long nowNanos) {
         OrderingState state = cursor.state();
@@ -365,7 +372,7 @@ final class RatisProtocol implements EngineProtocol {
         return outbox.send(new Outbox.Envelope(leader, FrameKind.SUBMIT, 0, command)) == Channel.Offer.ACCEPTED;
     }
 
-    // ---- the end
+    // ---- stopping
 
     @Override
     public List<Block> stop() {
@@ -373,7 +380,10 @@ final class RatisProtocol implements EngineProtocol {
         return pending.takeBlocks();
     }
 
-    /** A leader may have acknowledged an entry, and died before this member learned of the commit. */
+    /**
+     * Returns the entries in this member's log that it has not delivered. A leader may have acknowledged such an entry,
+     * and died before this member learned of the commit.
+     */
     @Override
     public UndeliveredTail salvage() {
         DeliveryCursor ahead = cursor.copy();

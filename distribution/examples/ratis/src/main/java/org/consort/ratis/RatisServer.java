@@ -46,12 +46,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One {@link RaftServer}, as the group's thread uses it. Calls that could block run on a worker, in order. */
+/**
+ * Wraps one {@link RaftServer} for use by the group's thread. Calls that could block run in order on a worker thread.
+ */
 final class RatisServer {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
 
-    /** More input than this may not wait for the worker. The rest is dropped, and its senders repeat it. */
+    /**
+     * The maximum amount of input that may be queued for the worker. Further input is dropped, and its senders retry.
+     */
     private static final int BACKLOG_BYTES = 1 << 24;
 
     private static final int TASK_BYTES = 4096;
@@ -72,7 +76,7 @@ final class RatisServer {
     private volatile @Nullable Throwable failure;
     private volatile boolean isReconfiguring;
 
-    // The worker's.
+    // These fields are accessed only by the worker thread.
     private @Nullable Path directory;
     private @Nullable RaftServer server;
     private long lastCall;
@@ -88,7 +92,8 @@ final class RatisServer {
     }
 
     /**
-     * Starts with these voters, of which the first campaigns at once. A joiner passes none, and waits for the leader.
+     * Starts the server with these voters. The first voter starts an election immediately. A joiner passes no voters,
+     * and waits until the leader contacts it.
      */
     void start(List<MemberId> voters, FrameRpc rpc) {
         worker.execute(() -> {
@@ -135,7 +140,11 @@ final class RatisServer {
         return commits;
     }
 
-    /** @throws IllegalStateException if the server has failed, for example because its disk is full */
+    /**
+     * Returns the server's current view of its Raft group.
+     *
+     * @throws IllegalStateException if the server has failed, for example because its disk is full
+     */
     RaftStatus status() {
         RaftServer.Division running = division;
         if (failure != null || running != null && !running.getInfo().isAlive()) {
@@ -144,7 +153,8 @@ final class RatisServer {
         } else if (running == null) {
             return RaftStatus.STARTING;
         }
-        // Read in this order, so that the configuration is that of a ready leader in this very term.
+        // Read the term before and after the other values, so that the configuration is known to be that of a ready
+        // leader in this same term.
         DivisionInfo info = running.getInfo();
         long term = info.getCurrentTerm();
         boolean isReady = !isReconfiguring && info.isLeaderReady();
@@ -164,7 +174,8 @@ final class RatisServer {
         execute(bytes, () -> {}, running -> {
             var reply = request.execute(running);
             campaignOnlyAsVoter(running);
-            // After a disk error, Ratis never completes its open writes.
+            // Wait in steps and check for a shutdown, because after a disk error Ratis never completes its pending
+            // writes.
             while (!Blocking.awaitUninterruptibly(reply, TimeUnit.SECONDS.toNanos(1))) {
                 if (worker.isShutdown()) {
                     return;
@@ -175,8 +186,8 @@ final class RatisServer {
     }
 
     /**
-     * A server that campaigns without a vote shuts down. A joiner has none yet, and a suspected member may get its vote
-     * back.
+     * Pauses elections while this server is not a voter, and resumes them when it is, because a non-voter that starts
+     * an election shuts down. A joiner is not a voter yet, and a suspected member may become a voter again.
      */
     private void campaignOnlyAsVoter(RaftServer running) throws IOException {
         RaftServer.Division own = running.getDivision(group);
@@ -191,7 +202,7 @@ final class RatisServer {
         }
     }
 
-    /** Appends a command to the log, if this server leads. The callback may run on any thread. */
+    /** Appends a command to the log, if this server is the leader. The callback may run on any thread. */
     void submit(byte[] command, Runnable onRejection) {
         execute(command.length, onRejection, running -> {
             RaftClientRequest request = RaftClientRequest.newBuilder()
@@ -210,7 +221,10 @@ final class RatisServer {
         });
     }
 
-    /** Tries to change the voters, unless this status is out of date. A later status shows the result. */
+    /**
+     * Tries to change the voters. The change fails if the voters no longer match the expected status. A later status
+     * shows the result.
+     */
     void setVoters(RaftStatus expected, Collection<MemberId> wanted) {
         SetConfigurationRequest.Arguments change = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -247,7 +261,7 @@ final class RatisServer {
                     task.run(server);
                 }
             } catch (IOException | RuntimeException e) {
-                // To Raft this is a lost message. A failure of the server itself shows in its status.
+                // Raft treats this like a lost message. A failure of the server itself is detected by status().
                 LOG.debug("{} refused a request", self, e);
                 onRefusal.run();
             } catch (Error e) {
@@ -258,7 +272,7 @@ final class RatisServer {
         });
     }
 
-    /** The term and the index of the last entry, by which Raft ranks logs. */
+    /** Returns the term and the index of the last log entry, which Raft uses to compare logs. */
     List<Long> lastPosition() {
         RaftServer.Division running = division;
         TermIndex last = running == null ? null : running.getRaftLog().getLastEntryTermIndex();

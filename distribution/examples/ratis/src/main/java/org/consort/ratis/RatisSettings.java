@@ -8,7 +8,7 @@ import org.consort.spi.Settings;
  * The settings of the protocol.
  *
  * @param electionNanos Ratis's minimum election timeout; the maximum is twice as long
- * @param logBytes how much of the log is kept on disk for the slowest member before the others wait for it
+ * @param logBytes how much of the log is kept on disk for the slowest member before the other members wait for it
  */
 record RatisSettings(long electionNanos, long logBytes) {
 
@@ -24,8 +24,8 @@ record RatisSettings(long electionNanos, long logBytes) {
     }
 
     /**
-     * The size of Ratis's log files, and so the step in which the log is compacted. Ratis also keeps the last few in
-     * memory.
+     * Returns the size of Ratis's log files, which is also the unit in which the log is compacted. Ratis keeps the last
+     * few files in memory too.
      */
     long segmentBytes() {
         return Math.min(1 << 22, logBytes / 8);
@@ -36,7 +36,7 @@ record RatisSettings(long electionNanos, long logBytes) {
         return 4 * electionNanos;
     }
 
-    /** How long the group may lack a leader, or wait for one member, before the host is told. */
+    /** Returns how long the group may lack a leader, or wait for one member, before this is reported to the host. */
     long stallNanos() {
         return Math.max(TimeUnit.SECONDS.toNanos(5), 4 * requestTimeoutNanos());
     }

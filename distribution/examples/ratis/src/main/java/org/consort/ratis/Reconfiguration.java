@@ -8,8 +8,9 @@ import org.consort.Member;
 import org.consort.MemberId;
 
 /**
- * Keeps Ratis's voters in step with the view. Every voter is a member, because the host has links only to members. So a
- * joiner gets its vote after its view, and a member loses its vote before the view without it.
+ * Keeps Ratis's voters in sync with the view. Every voter must be a member, because the host has links only to members.
+ * A joiner therefore becomes a voter after the view that adds it, and a member stops being a voter before the view that
+ * removes it.
  */
 final class Reconfiguration {
 
@@ -26,10 +27,11 @@ final class Reconfiguration {
     }
 
     /**
-     * Takes the next step, if this member leads and the last step has ended.
+     * Takes the next reconfiguration step, if this member is the leader and the previous step has finished.
      *
-     * @param status read before the committed entries were applied
-     * @param mayRemove false after the end of the epoch, which every member of its last view must be able to reach
+     * @param status the server's status, read before the committed entries were applied
+     * @param mayRemove false after the end of the epoch, because every member of the epoch's last view must be able to
+     *     reach that end
      */
     void step(RaftStatus status, Set<MemberId> suspects, boolean mayRemove) {
         if (!status.canReconfigure() || pending.contains(Command.Remove.class) || !status.hasQuorumWithout(suspects)) {

@@ -17,7 +17,7 @@ final class Workers {
     private final Set<ExecutorService> running = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isWarm = new AtomicBoolean();
 
-    /** Creates an executor with one thread. It ignores tasks once it is shut down. */
+    /** Creates an executor with one thread. The executor ignores tasks once it is shut down. */
     ExecutorService create(MemberId member) {
         running.removeIf(ExecutorService::isTerminated);
         ThreadPoolExecutor worker = new ThreadPoolExecutor(
@@ -33,9 +33,9 @@ final class Workers {
     }
 
     /**
-     * Ratis's threads inherit these attributes. Without a context class loader, Ratis uses its own loader. The bundle's
-     * loader would work too, but would leak: Ratis has static timers, whose threads end only when that loader is
-     * collected.
+     * Creates a worker thread, whose attributes Ratis's threads inherit. The thread has no context class loader, so
+     * Ratis uses its own loader. The bundle's loader would work too, but would leak: Ratis has static timers, whose
+     * threads end only when that loader is garbage-collected.
      */
     private static Thread newThread(Runnable task, MemberId member) {
         Thread thread = new Thread(null, task, "consort-ratis-" + member.name(), 0, false);
@@ -44,7 +44,9 @@ final class Workers {
         return thread;
     }
 
-    /** Whether a server has committed an entry, so that Ratis's classes are loaded. */
+    /**
+     * Returns the flag that is set once a server has committed an entry, which means that Ratis's classes are loaded.
+     */
     AtomicBoolean isWarm() {
         return isWarm;
     }

@@ -1,6 +1,6 @@
 /**
- * Unmodified Apache Ratis as a protocol. Ratis elects, replicates and commits; this adapter adds views and the order of
- * each member's blocks.
+ * Unmodified Apache Ratis as a protocol. Ratis elects the leader, and replicates and commits entries. This adapter adds
+ * views, and keeps each member's blocks in order.
  *
  * <p>Read {@link org.consort.ratis.RatisProtocol} first, and {@code docs/guide/existing-engines.md} for the design.
  * Only {@link org.consort.ratis.RatisServer}, {@link org.consort.ratis.FrameRpc}, {@link org.consort.ratis.CommitQueue}

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** One server, to which the test sends the requests of a leader. */
+/** Tests a single follower, to which the test sends a leader's requests. */
 @Execution(ExecutionMode.CONCURRENT)
 class FollowerTest {
 
@@ -114,7 +114,10 @@ class FollowerTest {
         }
     }
 
-    /** A previous entry is of term 1. Only the leader of term 2 has committed entries. */
+    /**
+     * Sends an {@code AppendEntries} request. The entry before the given entries, if any, is declared to be of term 1.
+     * Only the leader of term 2 reports entries as committed.
+     */
     private CompletableFuture<byte[]> append(long term, LogEntryProto... entries) {
         var request = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header())
@@ -150,7 +153,7 @@ class FollowerTest {
         return entry.build();
     }
 
-    /** Two of these do not fit into one file. */
+    /** Returns a command entry that is so large that two of them do not fit into one log file. */
     private static LogEntryProto command(long term, long index) {
         var entry = LogEntryProto.newBuilder().setTerm(term).setIndex(index);
         entry.getStateMachineLogEntryBuilder()

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Compiles the adapter with a bug, and expects the contract to find it. */
+/** Compiles the adapter with a planted bug, and expects the protocol contract tests to detect it. */
 @Tag("full")
 @Execution(ExecutionMode.CONCURRENT)
 class PlantedBugTest {
@@ -54,7 +54,7 @@ class PlantedBugTest {
                 0,
                 ToolProvider.getSystemJavaCompiler()
                         .run(null, null, null, "-proc:none", "-d", folder.toString(), changed.toString()));
-        // It stays open, because the servers load classes while they shut down.
+        // Do not close the class loader, because the servers load classes while they shut down.
         ClassLoader loader = new AdapterLoader(
                 folder.toUri().toURL(),
                 RatisFactory.class.getProtectionDomain().getCodeSource().getLocation());
@@ -64,7 +64,7 @@ class PlantedBugTest {
                 .getMessage();
     }
 
-    /** Has its own copy of the adapter's package. */
+    /** A class loader that loads its own copy of the adapter's package instead of delegating to its parent. */
     private static final class AdapterLoader extends URLClassLoader {
         AdapterLoader(URL... path) {
             super(path, PlantedBugTest.class.getClassLoader());

@@ -31,7 +31,8 @@ class RatisContractTest extends ProtocolContract {
     }
 
     /**
-     * A small log is compacted many times in each run, so joiners get snapshots, and the others wait for slow members.
+     * Uses a small log in most runs. It is then compacted many times, so joiners receive snapshots and the group has to
+     * wait for slow members.
      */
     @Override
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
@@ -44,9 +45,10 @@ class RatisContractTest extends ProtocolContract {
     }
 
     /**
-     * Leader a adds d, and dies when c and d have the joint configuration, and d has the longest log. Then d refuses c,
-     * and c refuses b, because their logs are shorter. Unlike Raft, Ratis lets b refuse d, which is not in its
-     * configuration. So nobody is elected; the guide says so.
+     * Returns true if a change of voters was only partly replicated, in which case Ratis may never elect a leader. For
+     * example, leader a adds d, and dies when c and d have the joint configuration and d has the longest log. Then d
+     * refuses to vote for c, and c for b, because the candidates' logs are shorter. Unlike Raft, Ratis also lets b
+     * refuse d, which is not in b's configuration. The guide documents this limitation.
      */
     private static boolean isChangeHalfReplicated(List<SurvivalPolicy.Left> left) {
         List<List<List<String>>> configurations =
@@ -67,14 +69,15 @@ class RatisContractTest extends ProtocolContract {
     }
 
     /**
-     * Raft needs a majority of each half of a configuration. Members may have different ones, and any of them may have
-     * the longest log.
+     * Returns true if the survivors lack a majority in any survivor's configuration. Raft needs a majority of each half
+     * of a configuration. Members may have different configurations, and any of them may have the longest log.
      */
     private static boolean lacksMajority(List<SurvivalPolicy.Left> left) {
         List<String> alive = left.stream().map(member -> member.id().toString()).toList();
         List<List<String>> halves =
                 left.stream().flatMap(member -> halves(member).stream()).toList();
-        // A member without a configuration is starting, or is a joiner that depends on the members before it.
+        // A member without a configuration is either starting, or is a joiner, which cannot continue without the
+        // earlier members.
         boolean hasOnlyJoiners = halves.isEmpty()
                 && left.stream().allMatch(member -> member.view().number() > 1);
         return hasOnlyJoiners

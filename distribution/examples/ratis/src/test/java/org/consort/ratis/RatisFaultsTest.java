@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Faults in which Ratis alone would stop, or the adapter could lose an entry. */
+/** Tests faults under which unmodified Ratis would stall, or the adapter could lose an entry. */
 @Tag("full")
 @Execution(ExecutionMode.CONCURRENT)
 class RatisFaultsTest {
@@ -66,7 +66,7 @@ class RatisFaultsTest {
 
     @Test
     void a_follower_can_salvage_an_entry_that_only_the_leader_has_delivered() {
-        // The only reply must not come too late.
+        // Use a long timeout, so that the follower's only reply does not arrive too late.
         settings = Map.of("election.timeout.ms", "1500");
         ProtocolSim sim = start(2, 0, 600_000);
         sim.submit("a", Delivery.ATOMIC);

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Whole nodes in one JVM, through the public API. */
+/** Tests Ratis with complete nodes in one JVM, through the public API. */
 @Execution(ExecutionMode.CONCURRENT)
 class RatisGroupTest {
 

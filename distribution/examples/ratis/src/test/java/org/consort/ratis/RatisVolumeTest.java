@@ -31,14 +31,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plain JVMs with small heaps order much more than they can keep. */
+/** Checks that plain JVMs with small heaps can order much more data than they can keep. */
 @Tag("outside")
 class RatisVolumeTest {
 
     private static final long TOTAL_BYTES = 5_000_000_000L;
     private static final int MESSAGE_BYTES = 16_000;
 
-    /** The default of {@code ratis.log.bytes}, and four segments. */
+    /** The expected maximum disk usage: the default of {@code ratis.log.bytes}, plus four segments. */
     private static final long DISK_LIMIT_BYTES = 144 << 20;
 
     @TempDir
@@ -92,7 +92,7 @@ class RatisVolumeTest {
                 : Stream.of(children).mapToLong(RatisVolumeTest::size).sum();
     }
 
-    /** Sends as many messages as each line of its input says. */
+    /** A node that reads a number from each line of its input, and submits that many messages. */
     public static final class Sender {
         public static void main(String[] arguments) {
             Node node = Node.start(NodeSettings.named(arguments[0]).with("tcp", "port", "0"));
@@ -106,7 +106,7 @@ class RatisVolumeTest {
                 Queue<CompletableFuture<?>> window = new ArrayDeque<>();
                 for (long accepted = 0; accepted < count; ) {
                     CompletableFuture<?> next = group.submit(ByteBuffer.allocate(MESSAGE_BYTES));
-                    // A slow group takes less than a window, and refuses the rest as BUSY.
+                    // A slow group accepts fewer messages than the window holds, and refuses the rest as BUSY.
                     boolean isRefused = next.isCompletedExceptionally() && !window.isEmpty();
                     if (!isRefused) {
                         window.add(next);

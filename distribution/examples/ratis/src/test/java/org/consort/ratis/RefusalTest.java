@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A stack that Ratis can't honour is refused before the switch, and the group continues. */
+/** Tests that a stack that Ratis cannot support is refused before the switch, and that the group continues. */
 @Execution(ExecutionMode.CONCURRENT)
 class RefusalTest {
 

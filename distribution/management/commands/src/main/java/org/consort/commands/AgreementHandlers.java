@@ -18,8 +18,8 @@ import org.consort.equilibrium.Midpoint;
 import org.consort.internal.NameSuggestions;
 
 /**
- * Equilibrium agreement: what members agree on without a log entry for each proposal. This node proposes on behalf of
- * all its clients.
+ * The commands and routes for equilibrium agreements, in which members agree on a value without a log entry for each
+ * proposal. This node proposes on behalf of all its clients.
  */
 final class AgreementHandlers {
 
@@ -180,7 +180,10 @@ final class AgreementHandlers {
                 Outcomes.done(request, () -> equilibrium.drop(name)).receipt(), Map.of());
     }
 
-    /** A proposal is not in the log, so the response is the current state of the agreement at this node. */
+    /**
+     * Proposes a value. A proposal has no log entry and so no receipt, so the response is the current state of the
+     * agreement at this node.
+     */
     private static ApiResponse propose(ApiRequest request) {
         AgreementInfo info = named(request);
         JsonFields fields = request.fields();
@@ -196,7 +199,7 @@ final class AgreementHandlers {
         return ApiResponse.of(facts(named(request)));
     }
 
-    /** All kinds but {@code max-map} agree on numbers. */
+    /** Casts a kind to its numeric type. This is safe for all kinds except {@code max-map}. */
     @SuppressWarnings("unchecked")
     private static AgreementKind<Double> ofNumbers(AgreementKind<?> kind) {
         return (AgreementKind<Double>) kind;

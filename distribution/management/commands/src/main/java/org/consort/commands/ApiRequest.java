@@ -21,8 +21,8 @@ import org.consort.spi.access.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request, as the handlers of routes see it. Its body has arrived, unless the route is an upload. Used by one thread
- * at a time.
+ * A request, as the handlers of routes see it. Its body has been received completely, unless the route is an upload.
+ * Used by one thread at a time.
  */
 public final class ApiRequest {
 
@@ -35,8 +35,8 @@ public final class ApiRequest {
     private final Query query;
 
     /**
-     * Kept, because the node may lose the group during the request. Looking it up again would then report that nothing
-     * was executed.
+     * The group, cached at its first lookup. The node may leave the group during the request, and a second lookup would
+     * then wrongly report that nothing was executed.
      */
     private @Nullable Group group;
 
@@ -60,7 +60,7 @@ public final class ApiRequest {
         return node;
     }
 
-    /** Who has sent the request. */
+    /** Returns the client that sent the request. */
     public Caller caller() {
         return caller;
     }
@@ -82,7 +82,7 @@ public final class ApiRequest {
         return group;
     }
 
-    /** The value of a part in braces of the route's path. */
+    /** Returns the value of a path variable, which the route's path declares in braces. */
     public String variable(String name) {
         String value = variables.get(name);
         if (value == null) {
@@ -97,8 +97,8 @@ public final class ApiRequest {
     }
 
     /**
-     * Refuses a request without a valid token, on the loopback too, since this needs more rights than everybody there
-     * has.
+     * Refuses the request unless it has a valid token with the operator role. This applies on the loopback interface
+     * too, because the operation needs more rights than every local user has.
      */
     public void requireToken(String why) {
         if (caller.isAuthenticated()) {
@@ -111,8 +111,8 @@ public final class ApiRequest {
     }
 
     /**
-     * Refuses a client whose token has too few rights. On the loopback, clients without a token have nearly all: see
-     * {@link #requireToken}.
+     * Refuses a client whose token lacks the role. Clients on the loopback interface without a token pass this check
+     * and have nearly all rights; see {@link #requireToken} for the exceptions.
      */
     void requireRole(Role role) {
         if (caller.isAuthenticated() && !caller.hasRole(role)) {
@@ -120,7 +120,7 @@ public final class ApiRequest {
         }
     }
 
-    /** Changes the group's stack, if the client may. */
+    /** Changes the group's stack, after checking that the client is authorized. */
     CompletableFuture<StackChangeResult> changeStack(ProtocolStack stack) {
         requireRole(Role.OPERATE);
         if (!stack.transport().isEmpty() && group().admin().security().minimum() != SecurityLevel.ENCRYPTED) {
@@ -132,7 +132,7 @@ public final class ApiRequest {
         return group().admin().changeStack(stack);
     }
 
-    /** Forces the group onto a stack, if the client may. */
+    /** Forces the group onto a stack. Only a local caller is allowed to do this. */
     CompletableFuture<StackChangeResult> forceStack(ProtocolStack stack, Force force) {
         requireLocalCaller();
         return group().admin().changeStack(stack, force);
@@ -161,13 +161,13 @@ public final class ApiRequest {
         return (int) limit;
     }
 
-    /** Changes the group's voters, if the client may. */
+    /** Changes the group's voters, after checking that the client is authorized. */
     CompletableFuture<List<VoterId>> changeVoters(List<String> remove, List<String> add) {
         requireToken("the voters decide on how many disks a write is stored");
         return group().admin().changeVoters(Set.copyOf(remove), Set.copyOf(add));
     }
 
-    /** Raises the group's version levels, if the client may. */
+    /** Raises the group's version levels, after checking that the client is authorized. */
     CompletableFuture<List<VersionLevel>> raiseVersionLevels() {
         requireToken("a version level can't be lowered again");
         return group().admin().raiseVersionLevels();
@@ -197,7 +197,7 @@ public final class ApiRequest {
         return body;
     }
 
-    /** Waits for a result as long as the request may take. Returns empty if there is none by then. */
+    /** Waits for a result until the request's deadline. Returns empty if there is no result by then. */
     public <T> Optional<T> await(CompletableFuture<T> future) throws InterruptedException {
         return await(future, timeout());
     }
@@ -215,8 +215,8 @@ public final class ApiRequest {
     }
 
     /**
-     * The same result, or {@link Refusals#late} if it does not come as long as the request may take. No thread waits
-     * for it.
+     * Returns a future with the same result, which fails with {@link Refusals#late} if the result does not arrive
+     * before the request's deadline. Does not block any thread.
      */
     public <T> CompletableFuture<T> inTime(CompletableFuture<T> future) {
         return caller.within(future, timeout()).exceptionally(failure -> {
@@ -225,7 +225,7 @@ public final class ApiRequest {
     }
 
     /**
-     * Calls a model, which throws if the arguments are invalid.
+     * Calls a model, and converts an exception about invalid arguments into a bad-request problem.
      *
      * @throws Problem if the model refuses the arguments
      */
@@ -242,14 +242,14 @@ public final class ApiRequest {
         return choice("read", List.of("linearizable", "local")).equals("local");
     }
 
-    /** How long the request may still wait. */
+    /** Returns the time that remains until the request's deadline. */
     public Duration timeout() {
         return Duration.ofNanos(Math.max(0, deadlineNanos - System.nanoTime()));
     }
 
     /**
-     * How long to wait for something that may not happen: the time that the client has asked for, but less than the
-     * request may take, so that the client gets a response.
+     * Returns how long to wait for an event that may never happen. This is the time that the client has asked for, but
+     * at most three quarters of the request's remaining time, so that the client still gets a response.
      */
     public Duration within(Optional<Duration> asked) {
         Duration longest = timeout().dividedBy(4).multipliedBy(3);

@@ -8,10 +8,10 @@ import org.consort.Receipt;
 /**
  * The response to a request.
  *
- * @param status of HTTP
- * @param type of the content
+ * @param status the HTTP status code
+ * @param type the media type of the content
  * @param content maps, lists, strings, numbers and booleans, written as JSON
- * @param headers in addition to those of every response
+ * @param headers the headers to send in addition to those of every response
  */
 public record ApiResponse(int status, String type, Object content, Map<String, String> headers) {
 
@@ -22,7 +22,7 @@ public record ApiResponse(int status, String type, Object content, Map<String, S
         return new ApiResponse(OK, "application/json", content, Map.of());
     }
 
-    /** The request was carried out by the log entry of this receipt. */
+    /** Returns the response for a request that was executed by the log entry with this receipt. */
     static ApiResponse acked(Receipt receipt, Map<String, ?> more) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("outcome", "acked");
@@ -32,9 +32,9 @@ public record ApiResponse(int status, String type, Object content, Map<String, S
     }
 
     /**
-     * The response will be known later.
+     * Returns a response whose content becomes available later.
      *
-     * @param giveUp is called if the client has gone, or the server stops
+     * @param giveUp is called if the client disconnects or the server stops
      */
     public static ApiResponse later(CompletableFuture<ApiResponse> response, Runnable giveUp) {
         return of(new PendingBody(response, giveUp));

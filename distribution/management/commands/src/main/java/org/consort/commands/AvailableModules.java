@@ -9,7 +9,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 
-/** The protocols, transports and models that this node has. */
+/** Lists the protocols, transports and models that are installed on this node. */
 public final class AvailableModules {
 
     /** The service interface of each kind of module. */
@@ -22,7 +22,9 @@ public final class AvailableModules {
 
     private AvailableModules() {}
 
-    /** The names to use in a change of the stack, and the bundles of all modules. */
+    /**
+     * Returns the protocol and transport names that a stack change can use, and the bundle that provides each module.
+     */
     static Map<String, Object> here() {
         List<Object> modules = new ArrayList<>();
         for (String kind : KINDS) {

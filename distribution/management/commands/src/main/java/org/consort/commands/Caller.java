@@ -10,32 +10,36 @@ import org.consort.spi.access.Role;
 /** The sender of a request, and its connection. */
 public interface Caller {
 
-    /** Whether it has proven who it is. */
+    /** Returns true if the caller has authenticated itself. */
     boolean isAuthenticated();
 
-    /** Whether it is authenticated, and has this role. */
+    /** Returns true if the caller is authenticated and has the given role. */
     boolean hasRole(Role role);
 
-    /** Whether a caller without a token could read one: it runs as the user of this process, or as root. */
+    /**
+     * Returns true if the caller could read a token file even though it presented no token, because it runs as the same
+     * user as this process or as root.
+     */
     boolean isOwn();
 
-    /** Whether a web page has sent the request. */
+    /** Returns true if the request was sent by a web page. */
     boolean isFromPage();
 
-    /** Whether the server is stopping, or the caller has disconnected. Call it seldom. */
+    /** Returns true if the server is stopping or the caller has disconnected. Avoid calling this method frequently. */
     boolean isAbandoned();
 
     /** Adds a record with the caller's name to the audit log. */
     void audit(String what);
 
-    /** The body of an {@link Route.Load#UPLOAD}, as it arrives. The handler must limit how much it reads. */
+    /** Returns the body of an {@link Route.Load#UPLOAD} as a stream. The handler must limit how much it reads. */
     InputStream input() throws IOException;
 
-    /** How long the request may take. */
+    /** Returns the timeout of the request. */
     Duration timeout();
 
     /**
-     * A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops.
+     * Returns a copy of the future that fails with a {@link TimeoutException} after the given time, or just before the
+     * server stops.
      */
     <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time);
 }

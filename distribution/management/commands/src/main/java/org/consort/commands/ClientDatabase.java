@@ -25,8 +25,9 @@ import org.consort.monitoring.Inventory;
 import org.consort.spi.access.Role;
 
 /**
- * The database as one client may use it. Each method checks every table and lock that its request names, and throws a
- * {@link Problem} if the client may not use one of them. Handlers have no other way to the database.
+ * A view of the database that enforces the permissions of one client. Each method checks every table and lock that the
+ * request names, and throws a {@link Problem} if the client may not use one of them. Handlers access the database only
+ * through this class.
  */
 public final class ClientDatabase {
 
@@ -36,23 +37,23 @@ public final class ClientDatabase {
     /** Reads one revision of a table. */
     public interface TableReader {
 
-        /** The revision that is read. */
+        /** Returns the revision that this reader reads. */
         long revision();
 
-        /** The row with this key. */
+        /** Returns the row with the given key, if there is one. */
         Optional<Row> get(Key key);
 
-        /** The first rows of a range. */
+        /** Returns the first rows of a range, up to the limit. */
         List<Row> scan(KeyRange range, int limit);
     }
 
-    /** Throws a {@link Problem} if the group has no database. */
+    /** Creates the view for the client of a request. Throws a {@link Problem} if the group has no database. */
     public ClientDatabase(ApiRequest request) {
         this.request = request;
         this.database = request.model(Database.class);
     }
 
-    /** The lists, without the items of secret tables. */
+    /** Returns the inventory lists. Items of secret tables are omitted unless the caller has the operator role. */
     Inventory inventory() {
         return new Inventory(
                 request.group(),
@@ -60,7 +61,7 @@ public final class ClientDatabase {
                         || whySecret(table).isEmpty());
     }
 
-    /** All tables. */
+    /** Returns all tables. */
     public Collection<TableInfo> tables() {
         return database.tables().values();
     }
@@ -86,12 +87,15 @@ public final class ClientDatabase {
         return database.delete(writable(table), key);
     }
 
-    /** Reads this node's state for a local read. A linearizable read sees every write that was acknowledged before. */
+    /**
+     * Runs the reader on a snapshot of a table. A local read uses this node's current state. A linearizable read sees
+     * every write that was acknowledged before the read began.
+     */
     public <T> T read(String table, Function<TableReader, T> reader) throws InterruptedException {
         try (DatabaseSnapshot snapshot = request.isLocal()
                 ? Outcomes.now(request, database::snapshot)
                 : Outcomes.done(request, database::linearizableSnapshot).value()) {
-            // Only now, so that the protection is at least as new as the rows.
+            // Check access after taking the snapshot, so that the check uses state at least as recent as the rows.
             whySecret(table).ifPresent(request::requireToken);
             return Outcomes.now(request, () -> reader.apply(new SnapshotReader(snapshot, table)));
         }
@@ -105,7 +109,10 @@ public final class ClientDatabase {
         return Outcomes.done(request, () -> database.submit(transaction));
     }
 
-    /** Without those that would reveal the keys of secret tables. */
+    /**
+     * Returns the locks. Locks that would reveal keys of secret tables are omitted unless the caller has the operator
+     * role.
+     */
     List<LockInfo> locks() throws InterruptedException {
         return Outcomes.done(request, database::locks).value().stream()
                 .filter(lock -> request.caller().hasRole(Role.OPERATE)
@@ -114,7 +121,12 @@ public final class ClientDatabase {
                 .toList();
     }
 
-    /** @param unwanted completes if the client will never get the lock, which is then withdrawn or released */
+    /**
+     * Requests a lock for the client.
+     *
+     * @param unwanted completes if the client will never receive the lock. The request is then withdrawn, or the lock
+     *     is released
+     */
     CompletableFuture<Outcome<LockHandle>> lock(LockRequest locks, CompletableFuture<?> unwanted)
             throws InterruptedException {
         locks.scopes().forEach(scope -> writable(scope.table()));
@@ -154,8 +166,8 @@ public final class ClientDatabase {
     }
 
     /**
-     * A handle is no secret. It can even be guessed before its lock exists, so an unknown one must not reach the
-     * database.
+     * Checks that the client may write the tables that a lock covers. A handle is not a secret and can even be guessed
+     * before its lock exists, so an unknown handle must not reach the database.
      */
     private void checkLock(LockHandle handle) throws InterruptedException {
         LockInfo lock = Outcomes.done(request, () -> database.lockInfo(handle.lock()))
@@ -167,8 +179,8 @@ public final class ClientDatabase {
     }
 
     /**
-     * A write to the tables of the distributed objects, or a lock on them, can give a group two leaders, or the same ID
-     * twice.
+     * Checks that the client may write the table, and returns its name. The tables of the distributed objects require a
+     * token, because writing or locking them can give a group two leaders or issue the same ID twice.
      */
     private String writable(String table) {
         whySecret(table).ifPresent(request::requireToken);

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Describes how the words of a command become a request, and how its response is printed. The shell and the command
- * line both run it. Its methods change it, so call them only before it is handed to the node.
+ * Describes how the words of a command become a request, and how the response is printed. Both the shell and the
+ * command line run commands. The builder methods modify the command, so call them only before passing it to the node.
  */
 public final class Command {
 
@@ -43,21 +43,24 @@ public final class Command {
     Sender sender = Conversation::send;
     private boolean hasSteps;
 
-    /** Sends the request of a command, and any others that it needs. Returns the JSON that is printed. */
+    /** Sends the request of a command and any further requests that the command needs. Returns the JSON to print. */
     public interface Sender {
 
-        /** Runs on the user's side. An {@link IllegalArgumentException} reports invalid arguments. */
+        /**
+         * Sends the request. Runs in the process in which the user entered the command. Throw an
+         * {@link IllegalArgumentException} to report invalid arguments.
+         */
         String send(Conversation conversation, Endpoint.Request request) throws IOException;
     }
 
     /**
-     * Describes a command that prints a receipt.
+     * Creates a command that prints a receipt by default.
      *
      * @param usage the name in lower case, the operands in upper case, and the options. Brackets mean optional, and
      *     {@code ...} repeatable. A {@code DURATION} becomes milliseconds, a {@code SIZE} bytes, and {@code KEY=VALUE}
      *     a map
-     * @param request method and path, with {@code ~} for the group's path. Operands and options in braces are replaced,
-     *     flags by nothing. A query parameter is left out if its value was not given
+     * @param request method and path, with {@code ~} for the group's path. Operands and options in braces are replaced
+     *     by their values, and flags by the empty string. A query parameter is left out if its value was not given
      */
     public Command(String usage, String summary, String request) {
         if (!usage.matches("[a-z]+( .*)?") || !request.matches("[A-Z]+ [~/].*")) {
@@ -70,9 +73,9 @@ public final class Command {
     }
 
     /**
-     * Sets the tables that are printed, separated by semicolons. A table lists its columns: {@code name},
-     * {@code name=path.in.response} or {@code name=one|other}. Before them, with a colon, is the field that has the
-     * rows. {@code = field} prints a text with its lines.
+     * Sets the tables to print, separated by semicolons. Each table lists its columns as {@code name},
+     * {@code name=path.in.response} or {@code name=one|other}. The columns may be preceded by the name of the field
+     * that holds the rows, followed by a colon. {@code = field} prints a text field with its line breaks.
      */
     public Command prints(String columns) {
         tables = columns;
@@ -80,34 +83,37 @@ public final class Command {
     }
 
     /**
-     * Sets the body: an operand, or JSON in single quotes whose strings are operands and options. {@code #} marks
-     * numbers.
+     * Sets the request body: either the name of an operand, or a JSON template with single quotes whose string values
+     * name operands and options. {@code #} marks a value that is sent as a number.
      */
     public Command sends(String template) {
         body = template.replace('\'', '"');
         return this;
     }
 
-    /** Requires {@code --force}, because the command destroys this. */
+    /** Makes the command require {@code --force}. The argument describes the data that the command destroys. */
     public Command destroys(String what) {
         loss = what;
         return this;
     }
 
-    /** Lets the command fail unless a field of the response has this value. */
+    /** Makes the command fail unless the given field of the response has the given value. */
     public Command succeedsIf(String field, Object value) {
         success = Map.of(field, value);
         return this;
     }
 
-    /** Checks or changes the arguments before the request is built. */
+    /** Sets a step that validates or changes the arguments before the request is built. */
     public Command before(Consumer<Map<String, Object>> step) {
         before = step;
         hasSteps = true;
         return this;
     }
 
-    /** Adds fields to the response, which is the step's second argument, before it is printed as a table. */
+    /**
+     * Sets a step that adds fields to the response before it is printed as a table. The response is the step's second
+     * argument.
+     */
     public Command after(BiConsumer<Map<String, Object>, Map<String, Object>> step) {
         after = step;
         hasSteps = true;
@@ -127,17 +133,17 @@ public final class Command {
         return this;
     }
 
-    /** The name, operands and options. */
+    /** Returns the usage string: the name, operands and options. */
     public String usage() {
         return usage;
     }
 
-    /** What the command does, in one line. */
+    /** Returns a one-line description of the command. */
     public String summary() {
         return summary;
     }
 
-    /** The one or two words with which the command begins. */
+    /** Returns the name of the command, which is its first one or two words. */
     public String name() {
         int end = 0;
         while (end < usage.length() && (Character.isLowerCase(usage.charAt(end)) || usage.charAt(end) == ' ')) {
@@ -151,7 +157,7 @@ public final class Command {
     }
 
     /**
-     * The route that this command uses.
+     * Returns the route that this command uses.
      *
      * @throws Problem if there is none
      */
@@ -159,7 +165,7 @@ public final class Command {
         return routes.find(method(), request.split("[ ?]", -1)[1]).route();
     }
 
-    /** This command as JSON; empty if it has steps of its own. */
+    /** Returns this command as JSON, or empty if it has custom steps, which can't be serialized. */
     Optional<Map<String, Object>> describe() {
         return hasSteps
                 ? Optional.empty()
@@ -182,7 +188,7 @@ public final class Command {
                         success));
     }
 
-    /** The reverse of {@link #describe}. */
+    /** Creates a command from the JSON that {@link #describe} returned. */
     static Command of(Map<?, ?> description) {
         UnaryOperator<String> text = field -> String.valueOf(description.get(field));
         Command command = new Command(text.apply("usage"), text.apply("summary"), text.apply("request"))
@@ -200,7 +206,10 @@ public final class Command {
         return request.substring(0, request.indexOf(' '));
     }
 
-    /** Whether the words have the flags that are not optional. These distinguish commands of the same name. */
+    /**
+     * Returns true if the words contain all mandatory flags of this command. Mandatory flags distinguish commands that
+     * have the same name.
+     */
     boolean accepts(List<String> words) {
         return Stream.of(usage.split(" ")).allMatch(part -> !part.startsWith("--") || CommandLine.hasFlag(words, part));
     }
@@ -277,7 +286,7 @@ public final class Command {
         }
     }
 
-    /** The path and the query. */
+    /** Returns the path and query of the request, with the values filled in. */
     String target(Map<String, Object> values) {
         List<String> parts = new ArrayList<>();
         for (String part : request.substring(request.indexOf(' ') + 1).split("[?&]", -1)) {
@@ -299,7 +308,7 @@ public final class Command {
         });
     }
 
-    /** Fills in a part of a JSON template; empty if no value was given for it. */
+    /** Fills in a part of a JSON template. Returns empty if no value was given for that part. */
     static Optional<Object> fillJson(Object part, Map<String, Object> values) {
         if (part instanceof Map<?, ?> map) {
             Map<Object, Object> filled = new LinkedHashMap<>();

@@ -9,7 +9,7 @@ import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Commands for groups. Each is declared next to its route. Immutable. */
+/** The catalogue of commands that operate on groups. Each command is declared next to its route. Immutable. */
 public final class CommandCatalogue {
 
     /** The commands that exist without any extension. */
@@ -28,7 +28,7 @@ public final class CommandCatalogue {
     /** The options that all commands have. */
     public static final String OPTIONS = "[--group GROUP] [--wait DURATION] [--json] [--watch]";
 
-    /** Explains these options. */
+    /** The help text for the options that all commands have. */
     public static final String OPTIONS_HELP = """
         GROUP, or --group GROUP, is optional if the node is in only one group. --wait limits the wait for the result (30s).
         --json prints the raw response. --watch, as the last argument, repeats a read-only command until you press a key.
@@ -44,13 +44,13 @@ public final class CommandCatalogue {
         this.all = all;
     }
 
-    /** The core's commands, with one for each of these lists, and these others. */
+    /** Returns a catalogue of the core commands, one command for each of the given lists, and the given commands. */
     static CommandCatalogue of(List<InventoryList> lists, List<Command> commands) {
         return CORE.with(lists.stream().map(InventoryHandlers::command).toList())
                 .with(commands);
     }
 
-    /** The commands of the core, and those of the extensions on the class path. */
+    /** Returns the core commands and the commands of the extensions on the class path. */
     public static CommandCatalogue onClassPath() {
         List<Extension> extensions = ServiceLoader.load(Extension.class).stream()
                 .map(ServiceLoader.Provider::get)
@@ -62,8 +62,7 @@ public final class CommandCatalogue {
     }
 
     /**
-     * Asks a node for its commands. Those with steps of their own are missing, because code is never loaded from a
-     * node.
+     * Asks a node for its commands. Commands with custom steps are omitted, because code is never loaded from a node.
      *
      * @throws IOException if the node does not answer, or refuses the request
      */
@@ -79,7 +78,10 @@ public final class CommandCatalogue {
                 .toList());
     }
 
-    /** Adds each command after the others with the same first word, or else at the end. */
+    /**
+     * Returns a catalogue with additional commands. Each is placed after the existing commands with the same first
+     * word, or at the end if there are none.
+     */
     private CommandCatalogue with(List<Command> more) {
         Map<String, List<Command>> byVerb = Stream.concat(all.stream(), more.stream())
                 .collect(Collectors.groupingBy(Command::verb, LinkedHashMap::new, Collectors.toList()));
@@ -87,13 +89,14 @@ public final class CommandCatalogue {
                 byVerb.values().stream().flatMap(List::stream).toList());
     }
 
-    /** All commands, in the order of the help. */
+    /** Returns all commands, in the order in which the help lists them. */
     public List<Command> all() {
         return all;
     }
 
     /**
-     * Whether there is a command that begins with these words. A second word counts only if it must be a subcommand.
+     * Returns true if a command begins with the given words. The second word is checked only if the first word requires
+     * a subcommand.
      */
     public boolean has(List<String> words) {
         List<String> subcommands = subcommands(words.get(0));
@@ -104,19 +107,19 @@ public final class CommandCatalogue {
                         || subcommands.contains(words.get(1)));
     }
 
-    /** The first words of all commands, without duplicates. */
+    /** Returns the first words of all commands, without duplicates. */
     public List<String> verbs() {
         return all.stream().map(Command::verb).distinct().toList();
     }
 
-    /** The commands that begin with these words. */
+    /** Returns the commands that begin with the given words. */
     public List<Command> of(String name) {
         return all.stream()
                 .filter(command -> (command.usage() + " ").startsWith(name + " "))
                 .toList();
     }
 
-    /** The second words of the commands that begin with this one. */
+    /** Returns the second words of the commands that begin with the given verb. */
     public List<String> subcommands(String verb) {
         return of(verb).stream()
                 .map(command -> command.name().substring(verb.length()).strip())
@@ -124,14 +127,17 @@ public final class CommandCatalogue {
                 .toList();
     }
 
-    /** A line for each verb, with its subcommands. */
+    /** Returns one line for each verb, which lists the verb's subcommands. */
     public String overview() {
         return verbs().stream()
                 .map(verb -> ("  " + verb + " " + String.join("|", subcommands(verb))).stripTrailing() + "\n")
                 .collect(Collectors.joining());
     }
 
-    /** The help for the commands that begin with this word. The prefix is what the user types before it. */
+    /**
+     * Returns the help for the commands that begin with the given verb. The prefix is the text that the user types
+     * before the verb.
+     */
     public String help(String prefix, String verb) {
         return of(verb).stream()
                 .map(command -> prefix + command.usage() + "\n    " + command.summary()

@@ -5,10 +5,10 @@ import java.io.PrintStream;
 /** Ends a command with a message for the user, which may be empty, and an exit code for scripts. */
 public final class CommandException extends RuntimeException {
 
-    /** The node has refused the command, or the command has failed. */
+    /** The exit code if the node refused the command or the command failed. */
     public static final int FAILED = 1;
 
-    /** The arguments are invalid, or the node does not answer or is unhealthy. */
+    /** The exit code if the arguments are invalid, or if the node does not answer or is unhealthy. */
     public static final int ERROR = 2;
 
     private static final long serialVersionUID = 1;
@@ -29,12 +29,18 @@ public final class CommandException extends RuntimeException {
         this(code, message, "", false);
     }
 
-    /** The command has printed what is wrong. The summary is for other shells, which print every exception. */
+    /**
+     * Returns an exception for a command that has already printed its error. The summary is used only by third-party
+     * shells, which print every exception.
+     */
     public static CommandException reported(int code, String summary) {
         return new CommandException(code, summary, "", true);
     }
 
-    /** The command would lose data, and the user has not confirmed that by an option. */
+    /**
+     * Returns an exception for a command that would lose data and that the user has not confirmed with the given
+     * option.
+     */
     static CommandException unconfirmed(String option, String loss) {
         return new CommandException(
                 FAILED,
@@ -43,7 +49,7 @@ public final class CommandException extends RuntimeException {
                 false);
     }
 
-    /** The option that would confirm the command; empty if there is none. */
+    /** Returns the option that would confirm the command, or an empty string if there is none. */
     public String confirmation() {
         return confirmation;
     }

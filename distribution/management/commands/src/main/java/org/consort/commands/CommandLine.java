@@ -21,7 +21,7 @@ import org.apache.commons.cli.UnrecognizedOptionException;
 import org.consort.internal.NameSuggestions;
 
 /**
- * A parsed command line. After {@code --} there are no options. Invalid input causes an
+ * A parsed command line. Words after {@code --} are never treated as options. Invalid input causes an
  * {@link IllegalArgumentException} with a message for the user.
  */
 public final class CommandLine {
@@ -34,14 +34,17 @@ public final class CommandLine {
             Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB", 1L << 40);
 
     /**
-     * Keeps Commons CLI from taking {@code -1} or {@code -l} for a short option. No argument can contain this
-     * character.
+     * Replaces a leading dash, so that Commons CLI does not parse {@code -1} or {@code -l} as a short option. No
+     * argument can contain this character.
      */
     private static final String ESCAPE = "\0";
 
     private final org.apache.commons.cli.CommandLine parsed;
 
-    /** Parses words with the options of a usage: {@code [--name]} and {@code [--name VALUE]}. */
+    /**
+     * Parses the words, accepting the options that the usage string declares as {@code [--name]} or {@code [--name
+     * VALUE]}.
+     */
     public CommandLine(String usage, List<String> words) {
         Options known = new Options();
         for (Map.Entry<String, String> option : options(usage).entrySet()) {
@@ -67,7 +70,9 @@ public final class CommandLine {
         }
     }
 
-    /** The options in a usage, each with the name of its value. That is empty for a flag. */
+    /**
+     * Returns the options in a usage string, each mapped to the name of its value, or to an empty string for a flag.
+     */
     public static Map<String, String> options(String usage) {
         Map<String, String> options = new LinkedHashMap<>();
         for (Matcher option = OPTION.matcher(usage); option.find(); ) {
@@ -76,7 +81,7 @@ public final class CommandLine {
         return options;
     }
 
-    /** Whether the words ask for help. */
+    /** Returns true if the words contain a help flag. */
     public static boolean wantsHelp(List<String> words) {
         return hasFlag(words, "--help") || hasFlag(words, "-h");
     }
@@ -85,7 +90,7 @@ public final class CommandLine {
         return (words.contains("--") ? words.subList(0, words.indexOf("--")) : words).contains(flag);
     }
 
-    /** The error for a mistyped name. */
+    /** Returns the exception for an unknown name. Its message suggests the closest known name. */
     public static IllegalArgumentException unknown(String kind, String name, Collection<String> known) {
         return new IllegalArgumentException("unknown " + kind + " '" + name + "'"
                 + (known.isEmpty()
@@ -93,23 +98,23 @@ public final class CommandLine {
                         : "; closest match: " + NameSuggestions.to(name, known).get(0)));
     }
 
-    /** Whether an option was given. */
+    /** Returns true if the option was given. */
     public boolean has(String option) {
         return parsed.hasOption(option);
     }
 
-    /** All values of an option that may be repeated. */
+    /** Returns all values of a repeatable option. */
     public List<String> values(String option) {
         return unescape(Objects.requireNonNullElse(parsed.getOptionValues(option), new String[0]));
     }
 
-    /** The last value of an option, if it was given. */
+    /** Returns the last value of an option, or empty if the option was not given. */
     public Optional<String> value(String option) {
         List<String> values = values(option);
         return values.isEmpty() ? Optional.empty() : Optional.of(values.get(values.size() - 1));
     }
 
-    /** The value of an option that is an integer in this range. */
+    /** Returns the value of an option, which must be an integer in the given range. */
     public Optional<Integer> number(String option, int least, int most) {
         return value(option).map(text -> {
             if (text.matches("\\d{1,9}") && Integer.parseInt(text) >= least && Integer.parseInt(text) <= most) {
@@ -120,21 +125,21 @@ public final class CommandLine {
         });
     }
 
-    /** The value of an option that is a number with a unit of time. */
+    /** Returns the value of an option, which must be a number with a time unit. */
     public Optional<Duration> duration(String option) {
         return value(option).map(text -> Duration.ofMillis(millis(option, text)));
     }
 
     /**
-     * How long to wait for a node to start. Only this {@code --wait} also takes a bare number, as seconds, because
-     * start scripts pass one.
+     * Returns how long to wait for a node to start. Unlike other durations, this {@code --wait} also accepts a bare
+     * number of seconds, because start scripts pass such a number.
      */
     public Duration startupWait(int defaultSeconds) {
         String text = value("--wait").orElse(defaultSeconds + "s");
         return Duration.ofMillis(millis("--wait", text.matches("\\d+") ? text + "s" : text));
     }
 
-    /** The words that are not options, of which at most this many are allowed. */
+    /** Returns the words that are not options. Fails if there are more than {@code most}. */
     public List<String> operands(int most) {
         List<String> operands = unescape(parsed.getArgs());
         if (operands.size() > most) {

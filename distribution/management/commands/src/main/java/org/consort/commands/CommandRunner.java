@@ -22,9 +22,9 @@ public final class CommandRunner {
     private final Map<String, Object> values;
 
     /**
-     * Parses a command. Without a subcommand, the verb's first one is used.
+     * Parses a command. Without a subcommand, the verb's first subcommand is used.
      *
-     * @param words begin with a verb of the catalogue
+     * @param words the command line, which must begin with a verb of the catalogue
      * @param moreOptions the usage of options that the caller evaluates
      */
     public CommandRunner(CommandCatalogue catalogue, List<String> words, String moreOptions) {
@@ -62,8 +62,8 @@ public final class CommandRunner {
     }
 
     /**
-     * Whether the words after a verb ask for help. After the name of a program to run, {@code -h} is an argument of
-     * that program.
+     * Returns true if the words after a verb request help. A {@code -h} that follows the name of a program to run is an
+     * argument of that program, not a request for help.
      */
     public static boolean wantsHelp(CommandCatalogue catalogue, String verb, List<String> words, String moreOptions) {
         if (!CommandLine.hasFlag(words, "-h")
@@ -83,12 +83,12 @@ public final class CommandRunner {
         }
     }
 
-    /** The parsed options. */
+    /** Returns the parsed command line. */
     public CommandLine line() {
         return line;
     }
 
-    /** Sends the request, and prints the response. The names of files are relative to the directory. */
+    /** Sends the request and prints the response. File names are resolved against the given directory. */
     public void run(Endpoint node, Path directory, PrintStream out) {
         if (!command.loss.isEmpty() && !line.has("--force")) {
             throw CommandException.unconfirmed("--force", Command.fill(command.loss, values) + " would be lost");
@@ -112,7 +112,7 @@ public final class CommandRunner {
                 ResponseTable.printAll(command.tables, response, out);
             }
             if (!succeeded) {
-                // A stream has status 200 even if it ends with a problem.
+                // A streamed response has status 200 even if it ends with an error.
                 throw new CommandException(
                         CommandException.FAILED,
                         Objects.toString(response.getOrDefault("summary", response.get("detail")), ""));
@@ -124,7 +124,7 @@ public final class CommandRunner {
 
     private Endpoint.Request request(Conversation conversation) throws IOException {
         Endpoint node = conversation.node();
-        // A handler that waits by itself uses at most three quarters of the request's time.
+        // A handler that does its own waiting uses at most three quarters of the request's timeout.
         Optional<Duration> timeout = values.get("--wait") instanceof Long millis
                 ? Optional.of(Duration.ofMillis(millis * 4 / 3).plusSeconds(10))
                 : line.duration("--wait");

@@ -15,7 +15,10 @@ import org.consort.control.HistoryRecord;
 import org.consort.control.Result;
 import org.consort.control.Target;
 
-/** Peer-to-peer control: changes that members execute, and their history. */
+/**
+ * The commands and routes of peer-to-peer control, which submit changes for members to execute and show the history of
+ * changes.
+ */
 final class ControlHandlers {
 
     private static final long RECORDS = 100;
@@ -105,7 +108,10 @@ final class ControlHandlers {
         return ApiResponse.acked(decision.receipt(), facts);
     }
 
-    /** The time limit of the change, which is decided before the request times out. */
+    /**
+     * Returns the default time limit of a change, which is short enough for the change to be decided before the request
+     * times out.
+     */
     private static Duration limit(ApiRequest request) {
         Duration timeout = request.timeout().dividedBy(4).multipliedBy(3);
         return timeout.isZero() ? Duration.ofMillis(1) : timeout;

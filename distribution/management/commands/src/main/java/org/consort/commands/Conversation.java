@@ -7,16 +7,16 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The requests of one run of a command.
+ * Sends the requests of one execution of a command.
  *
- * @param directory to which the names of files are relative
- * @param values of the operands and options
- * @param progress prints a line for the user
+ * @param directory the directory against which file names are resolved
+ * @param values the values of the operands and options
+ * @param progress prints a progress line for the user
  */
 public record Conversation(Endpoint node, Path directory, Map<String, Object> values, Consumer<String> progress) {
 
     /**
-     * Returns a successful response, without its lines of progress.
+     * Sends a request and returns the successful response, without its progress lines.
      *
      * @throws CommandException if the node refuses the request
      */
@@ -24,7 +24,9 @@ public record Conversation(Endpoint node, Path directory, Map<String, Object> va
         return send(request, "check that the node is running, or run 'consort doctor'");
     }
 
-    /** Like {@link #send(Endpoint.Request)}, with other advice for the case that the node does not answer. */
+    /**
+     * Like {@link #send(Endpoint.Request)}, but with custom advice for the error message if the node does not answer.
+     */
     public String send(Endpoint.Request request, String advice) throws IOException {
         StringBuilder text = new StringBuilder();
         try {
@@ -51,14 +53,14 @@ public record Conversation(Endpoint node, Path directory, Map<String, Object> va
         }
     }
 
-    /** The failure of a command whose request has got this response. */
+    /** Returns the exception for a command whose request received the given error response. */
     public static CommandException refusal(int status, String text) {
         Map<String, Object> problem = text.startsWith("{") ? Json.parse(text) : Map.of();
         String detail = String.valueOf(problem.getOrDefault("detail", text));
         if (problem.get("confirm") instanceof String option) {
             return CommandException.unconfirmed(option, detail);
         } else if (status == Problem.UNAUTHORIZED) {
-            // The JDK drops the text of this status if the request had a body.
+            // The JDK discards the body of a 401 response if the request had a body.
             detail = (detail.isEmpty() ? "the node requires a token" : detail) + " (pass one with --token FILE)";
         } else if (problem.containsKey("reason")) {
             detail += " (" + problem.get("reason") + ")";

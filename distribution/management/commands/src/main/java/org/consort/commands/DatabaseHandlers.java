@@ -15,7 +15,7 @@ import org.consort.database.Row;
 import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 
-/** The database: tables, rows, transactions. */
+/** The commands and routes for database tables, rows and transactions. */
 final class DatabaseHandlers {
 
     private static final String TABLE = "/v1/groups/{group}/tables/{table}";

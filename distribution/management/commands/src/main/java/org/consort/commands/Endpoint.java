@@ -23,9 +23,11 @@ public interface Endpoint {
      * @param target the path with the query
      * @param body empty if there is none
      * @param timeout empty for the node's default
-     * @param upload replaces the body. If reading it fails, the node does not get its end
-     * @param attachment reaches the handler as it is, but only if the endpoint {@link #isInContainer}
-     * @param isStreamed whether the response may take any time, since it is large or begins with lines of progress
+     * @param upload a stream that replaces the body. If reading the stream fails, the node never sees the upload as
+     *     complete
+     * @param attachment an object that is passed to the handler unchanged, but only if the endpoint
+     *     {@link #isInContainer}
+     * @param isStreamed true if the response has no time limit, because it is large or begins with progress lines
      */
     record Request(
             String method,
@@ -36,7 +38,7 @@ public interface Endpoint {
             Optional<Object> attachment,
             boolean isStreamed) {
 
-        /** Creates a request that is streamed if it asks for lines of progress. */
+        /** Creates a request, which is streamed if the target asks for progress lines. */
         public Request(String method, String target, Optional<byte[]> body, Optional<Duration> timeout) {
             this(method, target, body, timeout, Optional.empty(), Optional.empty(), target.contains("?progress=true"));
         }
@@ -46,24 +48,25 @@ public interface Endpoint {
             this(method, target, Optional.empty(), timeout);
         }
 
-        /** Returns this request with a body that is sent while it is read. */
+        /** Returns a copy of this request whose body is streamed from the given input. */
         public Request withUpload(InputStream in) {
             return new Request(method, target, body, timeout, Optional.of(in), attachment, isStreamed);
         }
 
-        /** Returns this request with an object for {@link ApiRequest#attachment}. */
+        /** Returns a copy of this request that carries an object for {@link ApiRequest#attachment}. */
         public Request withAttachment(Object value) {
             return new Request(method, target, body, timeout, upload, Optional.of(value), isStreamed);
         }
 
-        /** Returns this request for a download, which may take any time. */
+        /** Returns a copy of this request whose response has no time limit, as a download requires. */
         public Request streamed() {
             return new Request(method, target, body, timeout, upload, attachment, true);
         }
     }
 
     /**
-     * Sends a request, and writes the response as it arrives. Never repeats it, because the node may have executed it.
+     * Sends a request, and writes the response as it arrives. Never retries the request, because the node may have
+     * executed it.
      *
      * @return the status, as in HTTP
      * @throws IOException if there was no complete response
@@ -78,14 +81,16 @@ public interface Endpoint {
     }
 
     /**
-     * Whether this process is the node. It can then read the user's files itself, and its standard input is not the
-     * user's.
+     * Returns true if the command runs in the node's own process. The node can then read the user's files directly, and
+     * the standard input of the process is not the user's.
      */
     default boolean isInContainer() {
         return false;
     }
 
-    /** Reads a JSON object; empty if the node refuses. */
+    /**
+     * Sends a GET request and returns the JSON object in the response, or an empty map if the node refuses the request.
+     */
     default Map<String, Object> get(String target) throws IOException {
         StringBuilder text = new StringBuilder();
         return send(new Request("GET", target, Optional.empty()), text::append) == OK
@@ -93,7 +98,10 @@ public interface Endpoint {
                 : Map.of();
     }
 
-    /** A stream that passes on each line of UTF-8, and an incomplete one when it is closed. */
+    /**
+     * Returns a stream that passes each line of UTF-8 text to the consumer. An unterminated last line is passed when
+     * the stream is closed.
+     */
     static OutputStream splitLines(Consumer<String> lines) {
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         return new OutputStream() {

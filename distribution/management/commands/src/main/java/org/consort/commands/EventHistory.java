@@ -17,18 +17,18 @@ import org.consort.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last events of a group since this node joined it: views, changes of the stack, suspicions, and this node's state,
- * each with the time of this node's clock. It has no messages, so it costs a busy group nothing. Written on the group's
- * callback thread, read on any.
+ * The most recent events of a group since this node joined it: views, stack changes, suspicions, and changes of this
+ * node's state. Each event has a timestamp from this node's clock. Messages are not recorded, so the history adds no
+ * cost to a busy group. Written on the group's callback thread, and may be read on any thread.
  */
 public final class EventHistory implements GroupListener {
 
     private static final int MOST = 500;
 
     /**
-     * Some events of the history.
+     * The events that follow a given event.
      *
-     * @param events the oldest first
+     * @param events the events, oldest first
      * @param last the number of the newest event so far
      */
     public record Later(List<Map<String, Object>> events, long last) {}
@@ -39,7 +39,7 @@ public final class EventHistory implements GroupListener {
     private long last;
     private @Nullable View view;
 
-    /** An empty history. The caller registers it as a listener. */
+    /** Creates an empty history. The caller must register it as a listener. */
     public EventHistory(Group group) {
         this.group = group;
     }
@@ -111,7 +111,7 @@ public final class EventHistory implements GroupListener {
         }
     }
 
-    /** All events kept that are later than this one, the oldest first. */
+    /** Returns all retained events that follow the event with the given ID, oldest first. */
     public Later after(long id) {
         lock.lock();
         try {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.monitoring.Inventory;
 
-/** The core's commands and routes, together with those of the extensions that fit in. Immutable. */
+/** The commands and routes of the core and of all extensions that are valid and free of conflicts. Immutable. */
 public final class Extensions {
 
     /** The commands that the launcher or the shell runs itself. */
@@ -33,7 +33,10 @@ public final class Extensions {
     private final Routes httpRoutes;
     private final CommandCatalogue commands;
 
-    /** What an extension has declared. It is read once, so that it can't change after it was checked. */
+    /**
+     * A copy of everything that an extension declares. The extension is read only once, so that its declarations can't
+     * change after validation.
+     */
     record Contribution(
             Extension extension,
             String name,
@@ -44,7 +47,7 @@ public final class Extensions {
             Optional<URL> consoleScript,
             Optional<String> failure) {
 
-        /** An extension that throws an exception contributes nothing but that failure. */
+        /** Reads an extension. If the extension throws an exception, the contribution contains only that failure. */
         static Contribution of(Extension extension) {
             try {
                 return new Contribution(
@@ -69,7 +72,10 @@ public final class Extensions {
             }
         }
 
-        /** Everything that must be unique in a node, except for the routes. */
+        /**
+         * Returns the names of the extension and of its commands, lists and gauges, which must be unique in a node.
+         * Routes are checked separately.
+         */
         Set<String> names() {
             Set<String> names = new LinkedHashSet<>(List.of("name '" + name + "'"));
             commands.forEach(command -> names.add("command '" + command.verb() + "'"));
@@ -80,7 +86,7 @@ public final class Extensions {
     }
 
     /**
-     * Checks the contributions in this order.
+     * Validates the contributions in the given order.
      *
      * @param serverRoutes the routes that only the HTTP server has
      */
@@ -161,32 +167,32 @@ public final class Extensions {
         return accepted.stream().flatMap(each -> part.apply(each).stream()).toList();
     }
 
-    /** Why extensions are not used, in a sentence for each. */
+    /** Returns one sentence for each refused extension, which explains why it is not used. */
     public List<String> refusals() {
         return List.copyOf(refusals);
     }
 
-    /** All commands. */
+    /** Returns all commands. */
     public CommandCatalogue commands() {
         return commands;
     }
 
-    /** The routes for the shell and the admin socket. */
+    /** Returns the routes for the shell and the admin socket. */
     public Routes routes() {
         return routes;
     }
 
-    /** The routes for HTTP. */
+    /** Returns the routes for HTTP. */
     public Routes httpRoutes() {
         return httpRoutes;
     }
 
-    /** The lists of the extensions. */
+    /** Returns the inventory lists that the extensions add. */
     public List<InventoryList> lists() {
         return all(Contribution::lists);
     }
 
-    /** The gauges of the extensions. */
+    /** Returns the gauges that the extensions add. */
     public List<Extension.Gauge> gauges() {
         return all(Contribution::gauges);
     }
@@ -205,7 +211,7 @@ public final class Extensions {
         return faults;
     }
 
-    /** The console script of the extension with this name. */
+    /** Returns the console script of the extension with the given name. */
     public Optional<URL> consoleScript(String name) {
         return accepted.stream()
                 .filter(each -> each.name().equals(name))
@@ -213,7 +219,7 @@ public final class Extensions {
                 .flatMap(Contribution::consoleScript);
     }
 
-    /** Tells the console and the command line what the extensions add. */
+    /** Returns the route from which the console and the command line learn what the extensions add. */
     static Route route() {
         return Route.get(
                         CommandCatalogue.EXTENSIONS_PATH,

@@ -18,7 +18,7 @@ import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.spi.access.Role;
 
-/** Groups, their stacks and voters, and messages to them. */
+/** The commands and routes for inspecting groups, changing their stacks and voters, and submitting messages. */
 final class GroupHandlers {
 
     private static final String FORCE_WARNING = """
@@ -206,8 +206,8 @@ final class GroupHandlers {
     }
 
     /**
-     * The stack that a client asks for. What it does not change is left open, so that it can't undo an operator's
-     * concurrent change.
+     * Returns the stack that a client requests. The transport is left unspecified unless the client changes it, so that
+     * the request can't undo an operator's concurrent change.
      */
     private static ProtocolStack wantedStack(ApiRequest request) {
         JsonFields fields = request.fields();

@@ -13,13 +13,14 @@ import org.consort.View;
 import org.consort.monitoring.Inventory;
 
 /**
- * The state of groups as JSON. Numbers that serve as names (timelines, incarnations) are strings of hexadecimal digits.
+ * Converts the state of groups to JSON. Numbers that serve as identifiers (timelines, incarnations) are written as
+ * hexadecimal strings.
  */
 public final class GroupJson {
 
     private GroupJson() {}
 
-    /** The state, stack and view of a group. */
+    /** Returns the state, stack and view of a group. */
     public static Map<String, Object> group(Group group) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("name", group.name());
@@ -45,12 +46,12 @@ public final class GroupJson {
         return facts;
     }
 
-    /** Empty until the node has joined. */
+    /** Returns the group's current view, or empty if the node has not joined yet. */
     public static Optional<View> viewOf(Group group) {
         return group.status().view();
     }
 
-    /** A view, with the names of its members. */
+    /** Returns a view as JSON, with the names of its members. */
     public static Map<String, Object> view(View view) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("number", view.number());
@@ -61,7 +62,7 @@ public final class GroupJson {
         return facts;
     }
 
-    /** A member, with its rank in a view. */
+    /** Returns a member as JSON, with its rank in the given view. */
     public static Map<String, Object> member(Member member, View view, Group group) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("name", member.name());
@@ -87,7 +88,7 @@ public final class GroupJson {
         return Map.of("nodes", Inventory.voters(status), "failureTolerance", status.failureTolerance());
     }
 
-    /** A stack, with its settings sorted. */
+    /** Returns a stack as JSON, with its settings sorted. */
     public static Map<String, Object> stack(ProtocolStack stack) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("protocol", stack.protocol());
@@ -116,7 +117,7 @@ public final class GroupJson {
         return facts;
     }
 
-    /** A position in the log. */
+    /** Returns a receipt, which is a position in the log, as JSON. */
     public static Map<String, Object> receipt(Receipt receipt) {
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("epoch", receipt.epoch());

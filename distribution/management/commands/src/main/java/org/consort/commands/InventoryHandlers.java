@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 import org.consort.monitoring.Inventory;
 import org.consort.spi.access.Role;
 
-/** The lists of the console. */
+/** The commands and the route for the inventory lists that the console shows. */
 final class InventoryHandlers {
 
     private InventoryHandlers() {}
@@ -72,13 +72,16 @@ final class InventoryHandlers {
                         query.text("search").orElse(""), query.number("offset").orElse(0L), request.limit()))));
     }
 
-    /** All clients may see the voters. The other lists are data. */
+    /**
+     * Returns the inventory from which a list is read. Every client may list the voters. The other lists contain
+     * application data and require the write role.
+     */
     private static Inventory inventory(ApiRequest request, String list) {
         if (list.equals("voters")) {
             return new Inventory(request.group(), table -> false);
         }
         request.requireRole(Role.WRITE);
-        // A group may have these without having a database.
+        // These lists exist even in a group that has no database.
         if (List.of("services", "regions", "agreements").contains(list)) {
             return new Inventory(request.group(), table -> false);
         }

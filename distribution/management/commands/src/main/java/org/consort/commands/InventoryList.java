@@ -9,12 +9,13 @@ import org.consort.spi.access.Role;
 /**
  * A list that an {@link Extension} adds to {@code /v1/groups/{group}/inventory}. The node sorts, searches and pages it.
  *
- * @param name in the path and in the command {@code inventory NAME}; lower-case letters
- * @param role that a client with a token needs. Lists of applications' data use {@link Role#WRITE}
- * @param summary of the command, for the help
- * @param fields that the command prints after the name, separated by spaces
- * @param tab that shows the list in the console
- * @param items returns the fields of each item, by the item's name. It may wait for the group
+ * @param name the name that is used in the path and in the command {@code inventory NAME}; lower-case letters
+ * @param role the role that a client with a token needs. Lists of applications' data use {@link Role#WRITE}
+ * @param summary the summary of the command, for the help
+ * @param fields the fields that the command prints after the name, separated by spaces
+ * @param tab the tab that shows the list in the console
+ * @param items returns the fields of each item, keyed by the item's name. The function may block while it waits for the
+ *     group
  */
 public record InventoryList(
         String name,
@@ -28,19 +29,19 @@ public record InventoryList(
      * How the console shows a list.
      *
      * @param empty the sentence that is shown if there are no items
-     * @param columns that follow the name
+     * @param columns the columns that follow the name column
      */
     public record Tab(String title, String empty, List<Column> columns) {}
 
     /** A column of a tab. A count is aligned to the right, and has separators for thousands. */
     public record Column(String field, String title, boolean isCount) {
 
-        /** A column for a text, or for a list of texts. */
+        /** Returns a column for a text or a list of texts. */
         public static Column text(String field, String title) {
             return new Column(field, title, false);
         }
 
-        /** A column for an integer. */
+        /** Returns a column for an integer. */
         public static Column count(String field, String title) {
             return new Column(field, title, true);
         }

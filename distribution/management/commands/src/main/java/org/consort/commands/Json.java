@@ -46,7 +46,7 @@ public final class Json {
 
     private Json() {}
 
-    /** Writes a value as UTF-8. Other types are written as strings. */
+    /** Writes a value as UTF-8 JSON. Values of types that JSON does not have are written as strings. */
     public static byte[] write(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         try (JsonGenerator generator = FACTORY.createGenerator(out)) {
@@ -96,17 +96,18 @@ public final class Json {
     }
 
     /**
-     * Parses a text that is one JSON object.
+     * Parses a text that consists of one JSON object.
      *
      * @throws Problem if it is not valid JSON, or not an object
      */
-    @SuppressWarnings("unchecked") // As object() has made it.
+    @SuppressWarnings("unchecked") // The cast is safe because object() created the map.
     public static Map<String, Object> readObject(byte[] text) {
         return (Map<String, Object>) read(text, false);
     }
 
     /**
-     * Parses any JSON value, in the form of a {@link JsonCall}: with nulls, and with all digits of numbers.
+     * Parses any JSON value into the representation that a {@link JsonCall} uses: nulls are allowed, and numbers keep
+     * their full precision.
      *
      * @throws Problem if it is not valid JSON
      */
@@ -115,7 +116,7 @@ public final class Json {
     }
 
     /**
-     * Parses a JSON object from a node or a user's file, with all digits of numbers. Comments are allowed.
+     * Parses a JSON object from a node or a user's file. Numbers keep their full precision, and comments are allowed.
      *
      * @throws IllegalArgumentException if it is invalid
      */
@@ -142,7 +143,7 @@ public final class Json {
             }
             return value;
         } catch (IOException | NumberFormatException e) {
-            // The first line says what is wrong; the rest repeats the text.
+            // The first line of the message describes the error. The remaining lines only quote the input.
             String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
             throw Problem.bad("not-json", "the request body is not valid JSON: " + why);
         }
@@ -187,7 +188,9 @@ public final class Json {
         return array;
     }
 
-    /** Adds bytes: as {@code text} if they are valid UTF-8, else as {@code base64}. */
+    /**
+     * Adds bytes to a JSON object, as the field {@code text} if they are valid UTF-8 and otherwise as {@code base64}.
+     */
     public static void putBytes(Map<String, Object> facts, ByteBuffer bytes) {
         try {
             facts.put(

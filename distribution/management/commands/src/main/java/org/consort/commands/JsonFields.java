@@ -11,7 +11,8 @@ import java.util.TreeMap;
 import org.consort.internal.NameSuggestions;
 
 /**
- * Reads the fields of a JSON object with their types. If one is invalid, throws a {@link Problem} that names the field.
+ * Provides typed access to the fields of a JSON object. If a field is invalid, the accessor throws a {@link Problem}
+ * that names the field.
  */
 public final class JsonFields {
 
@@ -19,10 +20,10 @@ public final class JsonFields {
     private final Map<String, Object> values;
 
     /**
-     * Reads the fields of an object.
+     * Wraps an object and checks that it has only known fields.
      *
-     * @param where the object is in the body, for messages: empty, or for example {@code steps[2].}
-     * @throws Problem if it has an unknown field; its text suggests the nearest name
+     * @param where the position of the object in the body, for error messages: empty, or for example {@code steps[2].}
+     * @throws Problem if the object has an unknown field. The message suggests the closest known name
      */
     public JsonFields(String where, Map<String, Object> values, List<String> known) {
         this.where = where;
@@ -35,7 +36,7 @@ public final class JsonFields {
                 });
     }
 
-    /** The response to an unknown name. */
+    /** Returns the problem for an unknown name, which suggests the closest known name. */
     static Problem unknown(String what, String name, List<String> nearest) {
         Problem problem = Problem.bad(
                 "unknown-" + what,
@@ -44,39 +45,39 @@ public final class JsonFields {
         return nearest.isEmpty() ? problem : problem.with(what, name).with("nearest", nearest.get(0));
     }
 
-    /** Whether the field is present. */
+    /** Returns true if the field is present. */
     public boolean has(String name) {
         return values.containsKey(name);
     }
 
-    /** A string that is required. */
+    /** Returns a required string field. */
     public String text(String name) {
         return textIf(name).orElseThrow(() -> wrong(name, "is missing: expected a string"));
     }
 
-    /** A string that is optional. */
+    /** Returns an optional string field. */
     public Optional<String> textIf(String name) {
         return typed(name, String.class, "a string");
     }
 
-    /** An integer that is required. */
+    /** Returns a required integer field. */
     public long number(String name) {
         return numberIf(name).orElseThrow(() -> wrong(name, "is missing: expected an integer"));
     }
 
-    /** An integer that is optional. */
+    /** Returns an optional integer field. */
     public Optional<Long> numberIf(String name) {
         return typed(name, Long.class, "an integer");
     }
 
-    /** A number, with or without a fraction. */
+    /** Returns a required numeric field, which may have a fraction. */
     double decimal(String name) {
         return typed(name, Number.class, "a number")
                 .orElseThrow(() -> wrong(name, "is missing: expected a number"))
                 .doubleValue();
     }
 
-    /** Whole numbers by name. */
+    /** Returns a required field that is an object with integer values. */
     Map<String, Long> numbers(String name) {
         Map<String, Long> numbers = new TreeMap<>();
         Map<?, ?> given = typed(name, Map.class, "an object with integer values")
@@ -90,12 +91,12 @@ public final class JsonFields {
         return numbers;
     }
 
-    /** A boolean; false if it is missing. */
+    /** Returns a boolean field, or false if the field is missing. */
     public boolean flag(String name) {
         return typed(name, Boolean.class, "true or false").orElse(false);
     }
 
-    /** Bytes, which the client gives as {@code text} or as {@code base64}. */
+    /** Returns the bytes that the client sent in either the {@code text} or the {@code base64} field. */
     byte[] bytes() {
         if (has("text") == has("base64")) {
             throw wrong("text", "or 'base64' is required, but not both");
@@ -103,7 +104,7 @@ public final class JsonFields {
         return textIf("text").map(text -> text.getBytes(StandardCharsets.UTF_8)).orElseGet(() -> decoded("base64"));
     }
 
-    /** Bytes in base64. */
+    /** Returns the decoded bytes of a base64 field. */
     byte[] decoded(String name) {
         try {
             return Base64.getDecoder().decode(text(name));
@@ -112,12 +113,12 @@ public final class JsonFields {
         }
     }
 
-    /** A duration, in milliseconds. */
+    /** Returns an optional duration field, which is given in milliseconds. */
     public Optional<Duration> millis(String name) {
         return numberIf(name).map(Duration::ofMillis);
     }
 
-    /** A list of strings; empty if the field is missing. */
+    /** Returns a field that is a list of strings, or an empty list if the field is missing. */
     public List<String> list(String name) {
         List<String> texts = new ArrayList<>();
         for (Object each : typed(name, List.class, "a list of strings").orElse(List.of())) {
@@ -129,7 +130,7 @@ public final class JsonFields {
         return texts;
     }
 
-    /** Strings by name; empty if the field is missing. */
+    /** Returns a field that is an object with string values, or an empty map if the field is missing. */
     public Map<String, String> texts(String name) {
         Map<String, String> texts = new TreeMap<>();
         typed(name, Map.class, "an object with string values").ifPresent(map -> {
@@ -144,7 +145,10 @@ public final class JsonFields {
         return texts;
     }
 
-    /** A list of objects with these fields; empty if the field is missing. */
+    /**
+     * Returns a field that is a list of objects, or an empty list if the field is missing. Each object may have only
+     * the known fields.
+     */
     @SuppressWarnings("unchecked")
     List<JsonFields> objects(String name, List<String> known) {
         List<JsonFields> objects = new ArrayList<>();
@@ -157,7 +161,7 @@ public final class JsonFields {
         return objects;
     }
 
-    /** The response to an invalid field. */
+    /** Returns the problem that reports an invalid field. */
     public Problem wrong(String name, String why) {
         return Problem.bad("wrong-field", "field '" + where + name + "' " + why).with("field", where + name);
     }

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the routes within the container, with all rights. Only for users of its shell or its admin socket, who control
- * the process anyway.
+ * Calls the routes directly inside the container, with all permissions. It is only for users of the container's shell
+ * or admin socket, who control the process anyway.
  *
  * @param node the services of this node
- * @param isDisconnected whether the user has gone
+ * @param isDisconnected returns true once the user has disconnected
  */
 public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) implements Endpoint {
 
@@ -85,7 +85,10 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
         }
     }
 
-    /** A user who has gone must not get a lock. */
+    /**
+     * Waits for a pending response, and abandons the request if the user disconnects. A disconnected user must not be
+     * granted a lock.
+     */
     private ApiResponse await(PendingBody pending) throws InterruptedException {
         CountDownLatch known = new CountDownLatch(1);
         pending.response().whenComplete((response, failure) -> known.countDown());
@@ -103,7 +106,10 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
         }
     }
 
-    /** Other bundles can't implement a caller that counts as local. */
+    /**
+     * The caller of a local request. The class is not public, so that other bundles can't create a caller that is
+     * treated as local.
+     */
     record LocalCaller(Request request, InputStream input, BooleanSupplier isDisconnected) implements Caller {
         @Override
         public boolean isAuthenticated() {
@@ -145,7 +151,7 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
             return future.copy().orTimeout(time.toNanos(), TimeUnit.NANOSECONDS);
         }
 
-        /** Without the query, which may contain keys of data. */
+        /** Describes the request for the audit log. Omits the query, which may contain data keys. */
         @Override
         public String toString() {
             return "client=local " + request.method() + " " + request.target().replaceFirst("\\?.*", "");

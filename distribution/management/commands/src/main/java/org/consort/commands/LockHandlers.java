@@ -12,7 +12,10 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.database.LockRequest;
 
-/** Locks of the database. An HTTP client may disappear without notice, so each of its locks has a lease. */
+/**
+ * The commands and routes for database locks. An HTTP client may disappear without notice, so each of its locks has a
+ * lease.
+ */
 final class LockHandlers {
 
     private static final String LOCKS = "/v1/groups/{group}/locks";

@@ -16,7 +16,10 @@ import org.consort.memory.Region;
 import org.consort.memory.RegionInfo;
 import org.consort.memory.Session;
 
-/** Shared memory. Each request has its own session, so its writes are published with the request. */
+/**
+ * The commands and routes for shared memory. Each request uses its own session, so its writes are published as part of
+ * the request.
+ */
 final class MemoryHandlers {
 
     private static final String REGION = "/v1/groups/{group}/memory/{region}";
@@ -219,7 +222,10 @@ final class MemoryHandlers {
                 .orElseThrow(() -> Problem.bad("wrong-value", "unknown type '" + name + "': expected one of " + TYPES));
     }
 
-    /** A number, as a JSON number or as a string, since some languages lose digits of large numbers. */
+    /**
+     * Parses a number that is given as a JSON number or as a string. Strings are accepted because some languages lose
+     * precision in large JSON numbers.
+     */
     @SuppressWarnings("unchecked")
     private static <T> T value(NumberType<T> type, JsonFields fields, String name) {
         String text =

@@ -49,15 +49,15 @@ public final class NodeServices {
     private List<Route> serverRoutes = List.of();
     private List<String> loggedRefusals = List.of();
 
-    /** Built when it is first needed, because that would otherwise delay the start of the groups. */
+    /** Built lazily, because building it earlier would delay the start of the groups. */
     private volatile @Nullable Extensions extensions;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable ConfigurationAdmin configurations;
 
     /**
-     * Adds a group, and begins to record its history. That has no messages, so it costs nothing while the group is
-     * stable.
+     * Adds a group and starts recording its event history. The history contains no messages, so it costs nothing while
+     * the group is stable.
      */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(OpenGroup open) {
@@ -72,7 +72,7 @@ public final class NodeServices {
                 .ifPresent(tracked -> tracked.listener().close());
     }
 
-    /** Adds an extension, unless it is invalid or clashes with what the node has. */
+    /** Adds an extension, unless it is invalid or conflicts with the core or another extension. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addExtension(Extension extension) {
         Extensions.Contribution contribution = Extensions.Contribution.of(extension);
@@ -82,13 +82,16 @@ public final class NodeServices {
         });
     }
 
-    /** The bundle that was installed first wins a clash. Unlike the order of services, that survives an update. */
+    /**
+     * Returns the ID of the extension's bundle. In a conflict, the bundle that was installed first wins. Unlike the
+     * order of service registration, the order of bundle IDs survives a bundle update.
+     */
     private static long bundleId(Extensions.Contribution contribution) {
         Bundle bundle = FrameworkUtil.getBundle(contribution.extension().getClass());
         return bundle == null ? 0 : bundle.getBundleId();
     }
 
-    /** Removes an extension. Requests that its handlers are working on continue. */
+    /** Removes an extension. Requests that its handlers are already processing continue. */
     public void removeExtension(Extension extension) {
         update(() -> offered.removeIf(each -> each.extension().equals(extension)));
     }
@@ -115,7 +118,7 @@ public final class NodeServices {
         }
     }
 
-    /** The current commands and routes. */
+    /** Returns the current commands and routes. */
     public Extensions extensions() {
         Extensions current = extensions;
         return current == null ? buildExtensions() : current;
@@ -136,14 +139,14 @@ public final class NodeServices {
         }
     }
 
-    /** The last events of a group. */
+    /** Returns the history of a group's recent events. */
     public EventHistory history(Group group) {
         return Optional.ofNullable(groups.get(group))
                 .orElseThrow(() -> missing(group.name()))
                 .history();
     }
 
-    /** All groups, sorted by name. */
+    /** Returns all groups, sorted by name. */
     public List<Group> groups() {
         return groups.keySet().stream()
                 .sorted(Comparator.comparing(Group::name))
@@ -151,9 +154,9 @@ public final class NodeServices {
     }
 
     /**
-     * The group of this name.
+     * Returns the group with the given name.
      *
-     * @throws Problem if there is none; its text suggests the nearest name
+     * @throws Problem if there is no such group. The message suggests the closest name
      */
     public Group group(String name) {
         return groups.keySet().stream()
@@ -166,7 +169,7 @@ public final class NodeServices {
         List<String> nearest = NameSuggestions.to(
                 name, groups.keySet().stream().map(Group::name).toList());
         if (nearest.isEmpty()) {
-            // This is also the case for a moment after a start.
+            // A node also has no groups for a moment after it starts.
             return new Problem(
                             Problem.UNAVAILABLE,
                             "no-groups",
@@ -180,7 +183,7 @@ public final class NodeServices {
                 .with("nearest", nearest.get(0));
     }
 
-    /** The configured settings of a group. */
+    /** Returns the configured settings of a group. */
     Map<String, Object> settings(Group group) {
         Map<String, Object> settings = new TreeMap<>();
         try {

@@ -13,7 +13,7 @@ public final class Outcomes {
     /**
      * Returns the result of a request, with its receipt.
      *
-     * @throws Problem if the request was not carried out, or if that is unknown
+     * @throws Problem if the request was not executed or was rejected, or if its outcome is unknown
      */
     public static <T> Outcome.Done<T> done(ApiRequest apiRequest, Supplier<CompletableFuture<T>> request)
             throws InterruptedException {
@@ -33,7 +33,7 @@ public final class Outcomes {
         throw problem((Outcome.Failure<T>) reply);
     }
 
-    /** The response to a request that has failed. */
+    /** Converts the failure of a request to a problem. */
     static Problem problem(Outcome.Failure<?> failure) {
         if (failure instanceof Outcome.Rejected<?> no) {
             return Refusals.refused(no.errorCode().name(), no.detail());
@@ -43,7 +43,10 @@ public final class Outcomes {
         return Refusals.unknown(failure.detail());
     }
 
-    /** Returns a result that a model has at once. Such a method throws its failures. */
+    /**
+     * Runs a synchronous operation of a model and returns its result. Such an operation reports failures by throwing,
+     * and they are converted to problems.
+     */
     static <T> T now(ApiRequest request, Supplier<T> operation) {
         try {
             return request.call(operation);

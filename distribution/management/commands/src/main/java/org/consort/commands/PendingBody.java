@@ -3,10 +3,10 @@ package org.consort.commands;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The content of a response that may not be known for a while. No thread waits for it.
+ * The content of a response that completes later. No thread blocks while it is pending.
  *
- * @param response becomes known; may end with a {@link Problem}
- * @param giveUp is called if the client has disconnected, perhaps after the response has become known, and perhaps
- *     twice
+ * @param response completes with the response, or fails with a {@link Problem}
+ * @param giveUp is called if the client has disconnected. It may be called after the response has completed, and may be
+ *     called twice
  */
 public record PendingBody(CompletableFuture<ApiResponse> response, Runnable giveUp) {}

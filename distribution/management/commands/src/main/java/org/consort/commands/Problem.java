@@ -10,7 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request has failed: this becomes a problem response (RFC 9457). Its detail says what happened, why, and what to do.
+ * The failure of a request, which is sent to the client as a problem response (RFC 9457). Its detail explains what
+ * happened, why, and what to do.
  */
 public final class Problem extends RuntimeException {
 
@@ -44,12 +45,12 @@ public final class Problem extends RuntimeException {
         facts.put("detail", detail);
     }
 
-    /** The request is invalid. */
+    /** Returns a problem with status 400, for an invalid request. */
     public static Problem bad(String kind, String detail) {
         return new Problem(BAD_REQUEST, kind, detail);
     }
 
-    /** Converts a failure. An unexpected one is logged. */
+    /** Converts an exception to a problem. An unexpected exception is also logged. */
     public static Problem of(@Nullable Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -57,7 +58,7 @@ public final class Problem extends RuntimeException {
             return problem;
         }
         if (cause instanceof CancellationException) {
-            // A request is cancelled when the server stops, or when its client has gone and needs no response.
+            // A request is cancelled when the server stops, or when its client has disconnected and needs no response.
             return Refusals.stopping();
         }
         LOG.error("a request failed", cause);
@@ -76,12 +77,12 @@ public final class Problem extends RuntimeException {
         return this;
     }
 
-    /** Tells the client that it may try again after a second. */
+    /** Adds a header that tells the client to retry after one second. */
     public Problem later() {
         return header("Retry-After", "1");
     }
 
-    /** The response that describes this problem. */
+    /** Returns the response that describes this problem. */
     public ApiResponse response() {
         return new ApiResponse(status, "application/problem+json", facts, headers);
     }

@@ -7,14 +7,17 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The response to a request that takes long. With {@code progress=true}, it has a JSON object on each line, and the
- * last one is the result.
+ * The response to a long-running request. With {@code progress=true}, the response has one JSON object per line, and
+ * the last object is the result.
  */
 public final class ProgressResponse {
 
     /** The work of the request. */
     public interface Work {
-        /** An empty line of progress keeps the client, and any proxy, from timing out. */
+        /**
+         * Does the work and returns its result. Reporting an empty progress line keeps the client and any proxy from
+         * timing out.
+         */
         Map<String, Object> run(Consumer<String> progress) throws InterruptedException;
     }
 
@@ -40,14 +43,14 @@ public final class ProgressResponse {
             Thread.currentThread().interrupt();
             write(Refusals.unknown("the server is stopping").response().content());
         } catch (RuntimeException e) {
-            // The stream has begun with status 200, which is all that the audit log would show.
+            // The streamed response already has status 200, so the audit log would not otherwise show the failure.
             ApiResponse failure = Problem.of(e).response();
             request.caller().audit("result=FAILED failure-status=" + failure.status());
             write(failure.content());
         }
     }
 
-    /** The work continues if its client disconnects, so this never fails. */
+    /** Writes one line. Never throws, because the work must continue if the client disconnects. */
     private void write(Object content) {
         if (disconnected) {
             return;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.consort.internal.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
-/** The query parameters of a request. Values are bytes, because keys of rows are. */
+/** The query parameters of a request. Values are kept as bytes, because row keys are arbitrary bytes. */
 public final class Query {
 
     private static final int HEX = 16;
@@ -38,12 +38,12 @@ public final class Query {
         return Optional.ofNullable(values.get(name));
     }
 
-    /** A parameter as UTF-8. */
+    /** Returns a parameter, decoded as UTF-8. */
     public Optional<String> text(String name) {
         return bytes(name).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 
-    /** A parameter that must be an integer. */
+    /** Returns a parameter that must be an integer. */
     public Optional<Long> number(String name) {
         return text(name).map(text -> {
             try {
@@ -54,7 +54,7 @@ public final class Query {
         });
     }
 
-    /** The response to an invalid parameter. */
+    /** Returns the problem that reports an invalid parameter. */
     public static Problem wrong(String name, String why) {
         return Problem.bad("wrong-parameter", "parameter '" + name + "' " + why).with("parameter", name);
     }
@@ -63,7 +63,7 @@ public final class Query {
         return wrong(name, "is missing");
     }
 
-    /** Decodes bytes in percent-encoding. */
+    /** Decodes percent-encoded bytes. */
     static byte[] decode(String text) {
         byte[] given = text.getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream out = new ByteArrayOutputStream(given.length);

@@ -3,12 +3,12 @@ package org.consort.commands;
 import org.consort.Outcome;
 import org.consort.spi.access.Role;
 
-/** The responses to requests that were not carried out, or whose outcome is unknown, in consistent words. */
+/** Creates consistently worded problems for requests that were not executed or whose outcome is unknown. */
 public final class Refusals {
 
     private Refusals() {}
 
-    /** The request was certainly not carried out. */
+    /** Returns the problem for a request that was definitely not executed. */
     public static Problem rejected(Outcome.Reason reason, String detail) {
         Problem problem = new Problem(status(reason), "rejected", "not executed: " + detail)
                 .with("outcome", "rejected")
@@ -16,7 +16,7 @@ public final class Refusals {
         return status(reason) == Problem.UNAVAILABLE ? problem.later() : problem;
     }
 
-    /** A model has refused the request: nothing has changed. */
+    /** Returns the problem for a request that a model rejected without changing anything. */
     public static Problem refused(String reason, String detail) {
         int status = reason.startsWith("NO_SUCH") ? Problem.NOT_FOUND : Problem.CONFLICT;
         return new Problem(status, "refused", "nothing was changed: " + detail)
@@ -24,13 +24,15 @@ public final class Refusals {
                 .with("reason", reason);
     }
 
-    /** The request may have been carried out, or may still be. */
+    /**
+     * Returns the problem for a request whose outcome is unknown: it may have been executed, or may still be executed.
+     */
     public static Problem unknown(String detail) {
         return new Problem(Problem.UNKNOWN, "unknown", "the request may have been executed, or may still be: " + detail)
                 .with("outcome", "unknown");
     }
 
-    /** The server accepts no more requests. */
+    /** Returns the problem for a request that arrives while the server is stopping. */
     public static Problem stopping() {
         return new Problem(
                         Problem.UNAVAILABLE,
@@ -40,7 +42,7 @@ public final class Refusals {
                 .later();
     }
 
-    /** The group has not answered within the time limit of the request. */
+    /** Returns the problem for a request that timed out while it waited for the group. */
     public static Problem late(ApiRequest request) {
         return unknown("timed out; the group is " + request.group().state() + ". "
                 + request.group().stateDetail());
@@ -55,7 +57,7 @@ public final class Refusals {
         };
     }
 
-    /** The response to a client whose token has too few rights. */
+    /** Returns the problem for a client whose token lacks the required role. */
     public static Problem missingRole(Role role) {
         return new Problem(
                 Problem.FORBIDDEN,
@@ -64,13 +66,14 @@ public final class Refusals {
                         + "': see the NAME:ROLE = TOKEN lines in the credentials file");
     }
 
-    /** The response to a request without a valid token, with an optional reason why one is required. */
+    /** Returns the problem for a request without a valid token. The argument may explain why a token is required. */
     public static Problem unauthenticated(String why) {
         return new Problem(
                         Problem.UNAUTHORIZED,
                         "no-credentials",
                         why + "send a token from the credentials file: 'Authorization: Bearer TOKEN'")
-                // Browsers consider only the first scheme, and ask the user for a password only for this one.
+                // Browsers consider only the first authentication scheme, and prompt for a password only if it is
+                // Basic.
                 .header("WWW-Authenticate", "Basic realm=\"consort\"");
     }
 }

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Prints a response, in the notation of {@link Command#prints}. */
+/** Prints a response as tables that are described in the notation of {@link Command#prints}. */
 final class ResponseTable {
 
     private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
@@ -25,7 +25,10 @@ final class ResponseTable {
         this.columns = names.isEmpty() ? List.of() : List.of(names.split(" +"));
     }
 
-    /** Prints the first table of a command, and the others unless they are empty. */
+    /**
+     * Prints the tables of a command. The first table is always printed, and each further table only if it is not
+     * empty.
+     */
     static void printAll(String shown, Object response, PrintStream out) {
         String[] tables = shown.split("; ", -1);
         new ResponseTable(tables[0]).print(response, out);
@@ -63,7 +66,9 @@ final class ResponseTable {
         table.print(out);
     }
 
-    /** The value of the first field that has one. */
+    /**
+     * Returns the text of a cell, which is taken from the first of the column's alternative fields that has a value.
+     */
     private static String cell(Object row, String column) {
         for (String place : column.substring(column.indexOf('=') + 1).split("\\|")) {
             String text = text(at(row, place));
@@ -86,7 +91,10 @@ final class ResponseTable {
         return found;
     }
 
-    /** Makes a text one line without control characters, since a text from others must not control the terminal. */
+    /**
+     * Formats a value as one line without control characters, because untrusted text must not be able to control the
+     * terminal.
+     */
     private static String text(Object value) {
         List<String> parts = new ArrayList<>();
         if (value instanceof Map<?, ?> map) {

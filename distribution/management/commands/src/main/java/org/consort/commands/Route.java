@@ -9,17 +9,18 @@ import org.consort.spi.access.Role;
 
 /**
  * An operation of a node, with its access rule. The node checks the client's token and role before it calls the
- * handler. On a loopback address without credentials, clients without a token are admitted too, unless the handler
- * calls {@link ApiRequest#requireToken}.
+ * handler. If the server listens on a loopback address and has no credentials, clients without a token are admitted
+ * too, unless the handler calls {@link ApiRequest#requireToken}.
  *
- * @param method of HTTP
- * @param path with variables in braces: {@code /v1/groups/{group}/view}
- * @param query names of its query parameters
- * @param fields names that the JSON object in the body may have; without any, the body is not parsed as JSON
- * @param role that a client with a token needs
- * @param load on this node
- * @param isLocalOnly whether HTTP refuses it
- * @param handler that answers
+ * @param method the HTTP method
+ * @param path the path, with variables in braces: {@code /v1/groups/{group}/view}
+ * @param query the names of the allowed query parameters
+ * @param fields the names of the fields that the JSON object in the body may have. If empty, the body is not parsed as
+ *     JSON
+ * @param role the role that a client with a token needs
+ * @param load how long a request occupies a thread of this node
+ * @param isLocalOnly true if the route is refused over HTTP
+ * @param handler the handler that produces the response
  */
 public record Route(
         String method,
@@ -31,66 +32,72 @@ public record Route(
         boolean isLocalOnly,
         Handler handler) {
 
-    /** For how long a request needs a thread. */
+    /** How long a request occupies a thread. */
     public enum Load {
-        /** The handler returns what this node knows, at once. */
+        /** The handler answers immediately from this node's local state. */
         LOCAL,
         /** The handler waits for the group. */
         GROUP,
         /**
-         * The same, but operators need it most when other requests wait for a group that does not answer. There is
-         * always room for some.
+         * The handler waits for the group, but operators need the route most when other requests are stuck on an
+         * unresponsive group. Capacity is therefore always reserved for some of these requests.
          */
         OPERATOR,
         /**
-         * The handler reads or writes a large body itself, after it has checked the client, and limits the number of
-         * its requests.
+         * The handler streams a large body itself, after it has checked the client. The handler also limits the number
+         * of its concurrent requests.
          */
         UPLOAD
     }
 
     /** Answers requests, on a thread of the server. */
     public interface Handler {
-        /** Answers, or throws a {@link Problem}. */
+        /** Returns the response, or throws a {@link Problem}. */
         ApiResponse response(ApiRequest request) throws InterruptedException;
     }
 
-    /** A route that changes nothing, for all roles. */
+    /** Creates a read-only route that all roles may use. */
     static Route get(String path, Handler handler) {
         return of("GET", path, handler).role(Role.READ);
     }
 
-    /** A route for operators. {@link #role(Role)} opens it to others. */
+    /** Creates a route that only operators may use. Call {@link #role(Role)} to allow other roles. */
     public static Route of(String method, String path, Handler handler) {
         return new Route(method, path, List.of(), List.of(), Role.OPERATE, Load.GROUP, false, handler);
     }
 
-    /** Returns this route with these query parameters. */
+    /** Returns a copy of this route that accepts the given query parameters. */
     public Route query(String... names) {
         return new Route(method, path, List.of(names), fields, role, load, isLocalOnly, handler);
     }
 
-    /** Returns this route with these fields in its body. */
+    /** Returns a copy of this route that accepts the given fields in the request body. */
     public Route fields(String... names) {
         return new Route(method, path, query, List.of(names), role, load, isLocalOnly, handler);
     }
 
-    /** Returns this route for this role. A token with the role {@code read} can use only {@code GET}. */
+    /**
+     * Returns a copy of this route that requires the given role. A token with the role {@code read} can use only
+     * {@code GET}.
+     */
     public Route role(Role other) {
         return new Route(method, path, query, fields, other, load, isLocalOnly, handler);
     }
 
-    /** Returns this route with this load. */
+    /** Returns a copy of this route with the given load. */
     public Route load(Load other) {
         return new Route(method, path, query, fields, role, other, isLocalOnly, handler);
     }
 
-    /** Returns this route for only the shell and the admin socket. It is then not part of {@code docs/openapi.yaml}. */
+    /**
+     * Returns a copy of this route that only the shell and the admin socket can use. Such a route is not part of
+     * {@code docs/openapi.yaml}.
+     */
     public Route localOnly() {
         return new Route(method, path, query, fields, role, load, true, handler);
     }
 
-    /** Whether a request could match both routes. */
+    /** Returns true if one request could match both routes. */
     boolean overlaps(Route other) {
         String[] own = path.split("/");
         String[] parts = other.path.split("/");
@@ -105,7 +112,7 @@ public record Route(
         return method + " " + path;
     }
 
-    /** The values of the variables in a path; empty if the path does not match. */
+    /** Returns the values of the path variables, or empty if the path does not match this route. */
     Optional<Map<String, String>> match(String[] parts) {
         String[] own = path.split("/");
         if (own.length != parts.length) {

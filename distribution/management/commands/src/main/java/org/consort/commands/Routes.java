@@ -7,14 +7,14 @@ import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
 import org.consort.spi.access.Role;
 
-/** Operations of a node. {@code docs/openapi.yaml} describes those of the distribution. Immutable. */
+/** The routing table of a node. {@code docs/openapi.yaml} describes the routes of the distribution. Immutable. */
 public final class Routes {
 
     /**
-     * The route of a request.
+     * The route that matches a request.
      *
-     * @param route that matches
-     * @param variables of its path, with their values
+     * @param route the matching route
+     * @param variables the values of the path variables, by name
      */
     public record Found(Route route, Map<String, String> variables) {}
 
@@ -43,7 +43,7 @@ public final class Routes {
         return new Routes(Stream.concat(all.stream(), more.stream()).toList());
     }
 
-    /** All routes. */
+    /** Returns all routes. */
     public List<Route> all() {
         return all;
     }
@@ -51,7 +51,8 @@ public final class Routes {
     /**
      * Finds the route of a request.
      *
-     * @throws Problem if there is none; its text suggests the nearest path, or lists the methods of the path
+     * @throws Problem if no route matches. The message suggests the closest path, or lists the methods that the path
+     *     supports
      */
     public Found find(String method, String path) {
         String[] parts = path.split("/", -1);

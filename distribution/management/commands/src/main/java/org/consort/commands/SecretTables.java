@@ -5,17 +5,18 @@ import java.util.function.BiPredicate;
 import org.consort.database.Key;
 
 /**
- * The tables that only operators may read or write. These prefixes are reserved in the core, and not contributed by the
- * add-ons that use them: every member has the rows, so they need protection at nodes that lack the add-on too, and
- * while its bundle is being updated. See ADR 72.
+ * Identifies the tables that only operators may read or write. The name prefixes are reserved in the core instead of
+ * being contributed by the add-ons that use them. Every member stores the rows, so the rows also need protection on
+ * nodes that lack the add-on, and while the add-on's bundle is being updated. See ADR 72.
  */
 final class SecretTables {
 
     private SecretTables() {}
 
     /**
-     * The scheduler's rows contain commands that members will run, and their environment variables. The etcd front end
-     * has users of its own, whose permissions the HTTP API would bypass.
+     * Returns why a table is secret, or empty if it is not. The scheduler's rows contain commands that members will
+     * run, and their environment variables. The etcd front end has its own users, whose permissions the HTTP API would
+     * bypass.
      */
     static Optional<String> whySecret(String table, BiPredicate<String, Key> hasRow) {
         if (table.startsWith("scheduler.")) {

@@ -20,7 +20,10 @@ import org.consort.service.Services;
 import org.consort.spi.service.JsonCall;
 import org.consort.spi.service.ServiceInvoker;
 
-/** Calls of replicated services, with JSON. This node needs neither a replica nor the service's interface. */
+/**
+ * The commands and routes that manage replicated services and call them with JSON arguments. This node needs neither a
+ * replica nor the service's interface.
+ */
 final class ServiceHandlers {
 
     private static final String SERVICES = "/v1/groups/{group}/services";
@@ -155,7 +158,7 @@ final class ServiceHandlers {
                 () -> {});
     }
 
-    /** No thread waits for the service. */
+    /** Converts the result of a call to a response asynchronously, so that no thread waits for the service. */
     private static CompletableFuture<ApiResponse> answer(
             ApiRequest request, CompletableFuture<Object> result, UnaryOperator<Object> content) {
         return request.inTime(result.exceptionally(failure -> {
@@ -181,7 +184,7 @@ final class ServiceHandlers {
                 : Problem.of(cause);
     }
 
-    /** The OpenAPI document of one service, from {@link ServiceInvoker#describe}. */
+    /** Builds the OpenAPI document of one service from the result of {@link ServiceInvoker#describe}. */
     private static Object openApi(String service, String path, Map<?, ?> described) {
         Map<String, Object> paths = new TreeMap<>();
         ((Map<?, ?>) requireNonNull(described.get("methods")))

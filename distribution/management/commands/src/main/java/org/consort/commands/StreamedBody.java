@@ -6,6 +6,6 @@ import java.io.OutputStream;
 /** The content of a response that is written while it is produced, on the request's thread. */
 public interface StreamedBody {
 
-    /** Writes until there is no more, or until the client has disconnected. */
+    /** Writes the content until it is complete or the client has disconnected. */
     void run(OutputStream out) throws IOException;
 }

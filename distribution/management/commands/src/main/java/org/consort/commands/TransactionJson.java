@@ -65,7 +65,7 @@ final class TransactionJson {
         return fields.textIf("key").map(Key::of).orElseGet(() -> Key.of(fields.decoded("keyBase64")));
     }
 
-    /** A granted lock: its number and its fencing token. */
+    /** Returns the handle of a granted lock, given its number and its fencing token. */
     static LockHandle grant(long lock, String token) {
         Optional<Receipt> read = GroupJson.readReceipt(token);
         return new LockHandle(

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What a node accepts from extensions, and what it refuses. */
+/** Tests which extensions a node accepts and which it refuses. */
 class ExtensionsTest {
 
     private final NodeServices node = new NodeServices();
@@ -26,7 +26,9 @@ class ExtensionsTest {
 
     private record Offer(String name, List<Command> commands, List<Route> routes) implements Extension {}
 
-    /** An extension with a command for its route, which answers with the name of the extension. */
+    /**
+     * Returns an extension with one route and one command for that route. The route responds with the extension's name.
+     */
     private static Offer offer(String name, String verb, String path) {
         return new Offer(
                 name,

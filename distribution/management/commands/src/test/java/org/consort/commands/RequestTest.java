@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Errors in a request are reported with the name of the invalid part and the closest match name. */
+/** Errors in a request are reported with the name of the invalid part and the closest valid name. */
 class RequestTest {
 
     private final Routes routes = Routes.CORE;

@@ -19,7 +19,7 @@ public final class Console {
 
     private final ServiceRegistration<Servlet> registration;
 
-    /** Called by Declarative Services. The page is available as soon as a server is. */
+    /** Called by Declarative Services. The page becomes available as soon as an HTTP server is running. */
     @Activate
     public Console(BundleContext bundles, @Reference NodeServices node) {
         registration = bundles.registerService(

@@ -34,10 +34,11 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
     }
 
     /**
-     * Lets the acceptor hand over its last socket. Jetty would interrupt it, and the JDK loses a socket that an
-     * interrupted thread has just accepted: {@code accept} throws, and nobody has the descriptor. Also, if the
-     * connector starts again at once, an acceptor that is still running closes the new port. The wait often takes its
-     * full time, because Jetty joins a pooled thread, which does not end.
+     * Waits for the acceptor thread to hand over its last socket. Jetty would otherwise interrupt the thread, and the
+     * JDK leaks a socket that an interrupted thread has just accepted: {@code accept} throws, and the descriptor is
+     * never closed. In addition, if the connector restarts immediately, an acceptor that is still running closes the
+     * new port. The wait often lasts for the full timeout, because Jetty joins a pooled thread, which does not
+     * terminate.
      */
     private static void stopAcceptor(ServerConnector connector) {
         connector.close();

@@ -27,12 +27,15 @@ import org.osgi.service.servlet.whiteboard.Preprocessor;
  * Checks each request before any servlet of the server sees it. A web page that is open in a browser on this machine
  * must not reach the groups. So the filter refuses requests that come from pages of other servers (cross-site request
  * forgery) and, where no credentials are required, requests to a host name that is not this server's (DNS rebinding).
- * Other servers can't show this server's pages in frames, which could hide what the user clicks on (clickjacking). ADR
- * 35 says who needs a token.
+ * The filter also forbids other sites to show this server's pages in frames, which could hide what the user clicks on
+ * (clickjacking). ADR 35 specifies which clients need a token.
  */
 final class AccessFilter implements Preprocessor {
 
-    /** Probes have no credentials and may use any host name for a pod. The answers contain no names of members. */
+    /**
+     * The paths that are exempt from all checks, because health probes have no credentials and may use any host name
+     * for a pod. The responses contain no member names.
+     */
     private static final Set<String> OPEN = Set.of("/health/live", "/health/ready", "/health/healthy");
 
     private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
@@ -47,8 +50,9 @@ final class AccessFilter implements Preprocessor {
     private final Consumer<ServletRequest> admitted;
 
     /**
-     * Requires a token for all requests only if {@code credentials} is configured. Otherwise a token is still
-     * recognised, for the requests that require one: see {@link Refusals#unauthenticated}.
+     * Creates a filter that requires a token for all requests only if {@code credentials} is configured. Otherwise the
+     * filter still recognises tokens, because some requests always require a token: see
+     * {@link Refusals#unauthenticated}.
      */
     AccessFilter(HttpSettings settings, TokenFile tokens, AuditLog audit, Consumer<ServletRequest> admitted) {
         names.add(settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host());
@@ -80,7 +84,9 @@ final class AccessFilter implements Preprocessor {
         chain.doFilter(asked, response);
     }
 
-    /** Returns the request with the client's name and role. */
+    /**
+     * Checks the host, origin and token of a request, and returns the request with the client's name and role attached.
+     */
     private HttpServletRequest check(HttpServletRequest request) {
         String host = request.getHeader("Host");
         if (host == null || !requiresToken && !names.contains(nameOf(host))) {
@@ -109,7 +115,7 @@ final class AccessFilter implements Preprocessor {
             }
             return request;
         }
-        // Servlets and the audit log get it from 'getRemoteUser'.
+        // Servlets and the audit log read the client's name with 'getRemoteUser'.
         request.setAttribute(ServletContextHelper.REMOTE_USER, client.get().name());
         Role role = client.get().role();
         if (role == Role.READ && !READING.contains(request.getMethod())) {
@@ -127,19 +133,21 @@ final class AccessFilter implements Preprocessor {
         return authorization == null ? Optional.empty() : tokens.clientOfHeader(authorization);
     }
 
-    /** The host name in a {@code Host} header, without the port. */
+    /** Returns the host name in a {@code Host} header, without the port. */
     private static String nameOf(String host) {
         int colon = host.lastIndexOf(':');
         return (colon > host.lastIndexOf(']') ? host.substring(0, colon) : host).toLowerCase(Locale.ROOT);
     }
 
-    /** Whether a page is from this server, or from one of the configured names, for example a proxy's. */
+    /**
+     * Returns true if the origin of a page is this server or one of the configured names, such as the name of a proxy.
+     */
     private boolean isOwn(String origin, String host) {
         try {
             String authority = String.valueOf(URI.create(origin).getRawAuthority());
             return host.equalsIgnoreCase(authority) || given.contains(nameOf(authority));
         } catch (IllegalArgumentException e) {
-            // Not an address, for example 'null', which a page without an origin sends.
+            // The origin is not a URL. For example, a page without an origin sends 'null'.
             return false;
         }
     }

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers requests. A request has a thread only while a handler works on it or waits for its group: see
- * {@link Exchange}. The number of these is limited, so that a slow group does not use up the memory.
+ * Serves the requests of the HTTP API. A request occupies a thread only while a handler processes it or waits for the
+ * group: see {@link Exchange}. The number of such requests is limited, so that a slow group can't exhaust the memory.
  */
 final class ApiServlet extends HttpServlet {
 
@@ -149,13 +149,17 @@ final class ApiServlet extends HttpServlet {
         return node.extensions().httpRoutes();
     }
 
-    /** @throws Problem if the client may not use the route */
+    /**
+     * Wraps an HTTP request for its handler, and checks that the client may use the route.
+     *
+     * @throws Problem if the client may not use the route
+     */
     ApiRequest check(HttpServletRequest request, Routes.Found found, byte[] body) {
         Caller caller = new HttpCaller(request, Duration.ofMillis(bounds.timeoutMillis()), audit, exchanges);
         return new ApiRequest(caller, found, request.getQueryString(), body, node);
     }
 
-    /** Ends all event streams, and waits a little for the responses to other requests. */
+    /** Ends all event streams, and waits briefly for the other requests in progress to finish. */
     void close() {
         node.setServerRoutes(List.of());
         streams.close();

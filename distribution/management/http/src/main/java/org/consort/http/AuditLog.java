@@ -11,12 +11,13 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Logs who has changed something over HTTP: operators' changes always, changes of data at the level {@code DEBUG}.
- * Counts the requests that were denied access, and logs them at most once per second. Thread-safe.
+ * Logs which client changed something over HTTP. Changes by operators are always logged, and changes of data only at
+ * the level {@code DEBUG}. Also counts the requests that were denied access, and logs them at most once per second.
+ * Thread-safe.
  */
 final class AuditLog implements LongSupplier {
 
-    /** The name is part of the documentation: users configure the level, or a file of its own. */
+    /** The logger's name is documented, because users configure its level or send its output to a separate file. */
     private static final Logger LOG = LoggerFactory.getLogger("org.consort.http.audit");
 
     private static final long PAUSE_NANOS = 1_000_000_000L;
@@ -24,13 +25,13 @@ final class AuditLog implements LongSupplier {
     private final LongAdder denied = new LongAdder();
     private final AtomicLong nextNanos = new AtomicLong(System.nanoTime());
 
-    /** The requests that were denied access since the server started. */
+    /** Returns the number of requests that were denied access since the server started. */
     @Override
     public long getAsLong() {
         return denied.sum();
     }
 
-    /** A request has a response. */
+    /** Records the status of the response to a request. */
     void responded(HttpServletRequest request, Role role, int status) {
         if (status == Problem.UNAUTHORIZED || status == Problem.FORBIDDEN) {
             denied(request, status);
@@ -39,12 +40,12 @@ final class AuditLog implements LongSupplier {
         }
     }
 
-    /** A request is about to do something that its path does not show. */
+    /** Records that a request is about to perform an action that its path does not reveal. */
     void began(HttpServletRequest request, String what) {
         LOG.info("{} {}", describe(request), what);
     }
 
-    /** A request was denied access. */
+    /** Records that a request was denied access. */
     void denied(HttpServletRequest request, int status) {
         denied.increment();
         long due = nextNanos.get();
@@ -54,7 +55,7 @@ final class AuditLog implements LongSupplier {
         }
     }
 
-    /** Without the query, which may contain keys of data. */
+    /** Describes a request for the log. Omits the query, which may contain data keys. */
     private static String describe(HttpServletRequest request) {
         String user = request.getRemoteUser();
         return "client=" + request.getRemoteAddr() + " user=" + (user == null ? "none" : user) + " "

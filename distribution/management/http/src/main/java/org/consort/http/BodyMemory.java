@@ -4,8 +4,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The memory that one body takes from a pool. A small body takes none, so it is never refused; the number of
- * connections limits those. Thread-safe.
+ * Accounts for the memory that one request or response body takes from a shared pool. A small body takes nothing from
+ * the pool, so it is never refused. The connection limit bounds the total size of small bodies. Thread-safe.
  */
 final class BodyMemory {
 
@@ -21,7 +21,9 @@ final class BodyMemory {
         this.pool = pool;
     }
 
-    /** Reserves more memory. Returns false if there is too little, or after {@link #release}. */
+    /**
+     * Reserves more memory. Returns false if the pool has too little left, or if {@link #release} was already called.
+     */
     boolean hold(int bytes) {
         lock.lock();
         try {

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.consort.commands.Problem;
 
 /**
- * Reads the body of a request as it arrives. No thread waits for it, and memory is allocated only for bytes that have
- * arrived.
+ * Reads the body of a request as it arrives. No thread blocks while the body arrives, and memory is allocated only for
+ * bytes that have arrived.
  */
 final class BodyReader implements ReadListener {
 
@@ -37,9 +37,9 @@ final class BodyReader implements ReadListener {
     }
 
     /**
-     * Lets the response announce that the connection closes, unless {@link #read} gets the whole body first. The server
-     * closes a connection whose body is unread. Without the announcement, the client would send its next request on
-     * that connection, and get no answer.
+     * Sets {@code Connection: close} on the response, which is removed again if {@link #read} reads the whole body. The
+     * server closes a connection that has an unread request body. Without the header, the client would send its next
+     * request on that connection and get no response.
      */
     static void closeUnlessRead(HttpServletRequest request, HttpServletResponse response) {
         if (hasBody(request)) {
@@ -50,7 +50,7 @@ final class BodyReader implements ReadListener {
     /**
      * Reads the body of a request that is processed asynchronously.
      *
-     * @return the body, or the {@link Problem} with it
+     * @return a future that completes with the body, or fails with a {@link Problem}
      */
     static CompletableFuture<byte[]> read(Exchange exchange, HttpServletRequest request, HttpSettings.Bounds bounds) {
         if (request.getContentLengthLong() > bounds.bodyBytes()) {

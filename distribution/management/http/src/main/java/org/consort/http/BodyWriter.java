@@ -36,13 +36,13 @@ final class BodyWriter implements WriteListener {
         }
     }
 
-    /** The client has disconnected, or does not read. */
+    /** Called if the client has disconnected or has stopped reading. */
     @Override
     public void onError(Throwable failure) {
         exchange.end();
     }
 
-    /** Sends a response on the request's thread, which waits for the client. */
+    /** Sends a response synchronously on the request's thread, which blocks if the client is slow. */
     static void send(ApiResponse answer, HttpServletResponse response) throws IOException {
         byte[] body = Json.write(answer.content());
         writeHeaders(answer, response, body.length);

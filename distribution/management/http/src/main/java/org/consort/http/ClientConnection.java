@@ -14,22 +14,26 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The TCP connection on which a request came. The server does not read from it while it processes the request, so it
- * does not notice if the client disconnects. On Linux, the kernel's table of connections shows that, and whose process
- * a client on this machine is. Elsewhere, a client counts as connected, and as somebody else's.
+ * The TCP connection on which a request arrived. The server does not read from the connection while it processes the
+ * request, so it does not notice if the client disconnects. On Linux, the kernel's connection table shows whether the
+ * client is still connected, and which user owns the process of a local client. On other systems, a client is assumed
+ * to be connected and to belong to another user.
  */
 record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
 
     private static final List<Path> TABLES = List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
     private static final Pattern SPACES = Pattern.compile("\\s+");
-    /** Of a line of the table: its number, the local address, the remote one, and the state. */
+    /**
+     * Column indexes in the kernel's connection table. A line begins with its number, the local address, the remote
+     * address and the state.
+     */
     private static final int LOCAL = 1;
 
     private static final int REMOTE = 2;
     private static final int STATE = 3;
     private static final String MAPPED = "0000000000000000FFFF0000";
     private static final int OWNER = 7;
-    /** The number of {@code ESTABLISHED} in the table. */
+    /** The code for the state {@code ESTABLISHED} in the kernel's connection table. */
     private static final String ESTABLISHED = "01";
 
     static ClientConnection of(ServletRequest request) {
@@ -38,7 +42,10 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
                 new InetSocketAddress(request.getRemoteAddr(), request.getRemotePort()));
     }
 
-    /** Whether the client has closed the connection. Reads all connections of this machine, so call it seldom. */
+    /**
+     * Returns true if the client has closed the connection. Scans all connections of this machine, so avoid calling it
+     * frequently.
+     */
     boolean isClosed() {
         try {
             return TABLES.stream().anyMatch(Files::isReadable)
@@ -49,8 +56,8 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
     }
 
     /**
-     * Whether the client is on this machine and runs as the user of this process, or as root. They can read its tokens
-     * anyway. Call it seldom.
+     * Returns true if the client is on this machine and runs as the same user as this process, or as root. Such a
+     * client could read the node's tokens anyway. Avoid calling this method frequently.
      */
     boolean isOwn() {
         try {
@@ -63,7 +70,7 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
         }
     }
 
-    /** An end of an established connection. */
+    /** Returns the row of the kernel's connection table for one end of an established connection. */
     private static Optional<String[]> row(InetSocketAddress from, InetSocketAddress to) throws IOException {
         List<String> local = written(from);
         List<String> remote = written(to);
@@ -86,7 +93,8 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
     }
 
     /**
-     * An address as the kernel writes it: in words of the machine's order. One of IPv4 is also written as one of IPv6.
+     * Formats an address as it appears in the kernel's connection table: as hexadecimal words in native byte order.
+     * Also returns the IPv4-mapped IPv6 form, in which an IPv4 address may appear.
      */
     private static List<String> written(InetSocketAddress address) {
         ByteBuffer bytes = ByteBuffer.wrap(address.getAddress().getAddress()).order(ByteOrder.nativeOrder());

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the connections of the server, so that clients can't use up the file descriptors that groups need. At the
- * limit, idle connections are closed to make room. So are the oldest of those that have never passed the access check:
- * anybody could keep them busy, and so lock out health probes.
+ * Limits the number of connections to the server, so that clients can't use up the file descriptors that groups need.
+ * At the limit, idle connections are closed to make room. The oldest connections that have never passed the access
+ * check are closed too, because anybody could keep such connections busy and thereby lock out health probes.
  */
 final class ConnectionLimit {
 
@@ -44,7 +44,10 @@ final class ConnectionLimit {
         this.most = most;
     }
 
-    /** As many connections as the heap allows, and on Linux at most half of the file descriptors. */
+    /**
+     * Returns the default limit: as many connections as the heap allows, and on Linux at most half of the file
+     * descriptor limit.
+     */
     static long byDefault() {
         long byHeap = Runtime.getRuntime().maxMemory() / HEAP_BYTES_EACH;
         try {
@@ -75,7 +78,7 @@ final class ConnectionLimit {
                 if (client != null) {
                     unchecked.put(client, connection);
                 }
-                // It may have been closed on another thread meanwhile.
+                // Another thread may have closed the connection in the meantime.
                 if (!connection.getEndPoint().isOpen()) {
                     onClosed(connection);
                 }
@@ -88,7 +91,7 @@ final class ConnectionLimit {
         });
     }
 
-    /** A request has passed the access check. */
+    /** Records that the connection of a request has passed the access check. */
     void admitted(ServletRequest request) {
         if (!unchecked.isEmpty()) {
             unchecked.remove(new InetSocketAddress(request.getRemoteAddr(), request.getRemotePort()));

@@ -36,7 +36,7 @@ final class ConnectorSetup implements ConnectorFactory {
         limit.install(connector);
         AcceptedSockets.install(connector);
         server.removeConnector(connector);
-        // Only a stopped connector accepts a connection factory. Felix HTTP starts it again.
+        // A connection factory can be added only to a stopped connector. Felix HTTP starts the connector again.
         LifeCycle.stop(connector);
         listener.starting(connector);
         connector.addConnectionFactory(new LockingConnectionFactory(http));

@@ -28,8 +28,8 @@ import org.consort.control.HistoryHead;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last events of a group, shared by all readers. Its size is bounded, so a slow reader can miss events. Written on
- * the group's callback thread, read on the threads of requests.
+ * The most recent events of a group, shared by all readers. Its size is bounded, so a slow reader can miss events.
+ * Written on the group's callback thread, read on the threads of requests.
  */
 final class EventBuffer implements GroupListener {
 
@@ -42,23 +42,29 @@ final class EventBuffer implements GroupListener {
     private final Condition more = lock.newCondition();
     private final TreeMap<Long, GroupEvent> events = new TreeMap<>();
 
-    /** The timelines of the history that this node is in, by the index of their first known view. */
+    /** The timelines in this node's current history, keyed by the index of the first known view of each timeline. */
     private final TreeMap<Long, Long> timelines = new TreeMap<>();
 
     private long next;
     private long bytes;
 
-    /** The buffer has all events after this receipt, or will have them. Empty until that is known. */
+    /**
+     * The receipt after which the buffer is complete: it holds or will receive every later event. Empty until that
+     * receipt is known.
+     */
     private Optional<Receipt> complete = Optional.empty();
 
     private Receipt lastMissing = new Receipt(0, 0);
     private @Nullable View view;
     private Receipt last = new Receipt(0, 0);
 
-    /** Whether events are missing before the next message or view. */
+    /** True if events are missing before the next message or view. */
     private boolean hasGap;
 
-    /** Whether this node is catching up. Meanwhile, it gets ordered messages, but no views and no other messages. */
+    /**
+     * True while this node is catching up. During that time it receives ordered messages, but no views and no unordered
+     * messages.
+     */
     private boolean isJoining;
 
     private boolean closed;
@@ -68,8 +74,9 @@ final class EventBuffer implements GroupListener {
     }
 
     /**
-     * Handles the result of a read point that was requested after this began to listen. If it has a receipt, the buffer
-     * has all events after that. Returns whether it is known from where on the buffer is complete.
+     * Handles the outcome of a read point that was requested after the buffer began to listen. If the read point
+     * succeeded, the buffer has all events after its receipt. Returns true if the receipt after which the buffer is
+     * complete is now known.
      */
     boolean onReadPoint(Outcome<Receipt> outcome) {
         lock.lock();
@@ -144,7 +151,8 @@ final class EventBuffer implements GroupListener {
             if (hasGap) {
                 forgetBefore(at);
             } else if (isJoining) {
-                // A reader that comes from another node must not resume where this node lacks views.
+                // A reader that reconnects from another node must not resume at a position for which this node is
+                // missing views.
                 complete = Optional.of(at);
             }
             isJoining = false;
@@ -165,7 +173,10 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** The id of an event at this position. It has no timeline if that is not known here. */
+    /**
+     * Returns the ID of an event at the given log position. The ID has no timeline if this node does not know the
+     * timeline at that position.
+     */
     EventId id(Receipt at) {
         lock.lock();
         try {
@@ -183,12 +194,14 @@ final class EventBuffer implements GroupListener {
                 .toList();
     }
 
-    /** The head of the history of changes. Members with the same number of changes have the same hash. */
+    /**
+     * Returns the head of the group's history of changes. Members with the same number of changes have the same hash.
+     */
     private Optional<HistoryHead> head() {
         try {
             return Optional.of(group.get(Control.class).history().head());
         } catch (IllegalArgumentException e) {
-            // A group without this model has no digest.
+            // A group without the control model has no history of changes.
             return Optional.empty();
         }
     }
@@ -201,7 +214,7 @@ final class EventBuffer implements GroupListener {
 
     @Override
     public void onState(Group.State state, String why) {
-        // While this member is not in the group, it misses what the others deliver.
+        // While this node is not in the group, it misses the messages that the other members deliver.
         if (state == Group.State.JOINING && !isJoining) {
             isJoining = true;
             hasGap = true;
@@ -236,14 +249,14 @@ final class EventBuffer implements GroupListener {
         hasGap = false;
         events.clear();
         timelines.clear();
-        // A position without an event: readers that wait there find out that events are missing.
+        // Skip one position, so that readers that are waiting at that position detect the missing events.
         next++;
         bytes = 0;
         complete = Optional.of(receipt);
         lastMissing = receipt;
     }
 
-    /** The position in the log up to which events are missing before the {@link #first} one. */
+    /** Returns the log position of the last event that is missing before the {@link #first} event in the buffer. */
     Receipt lastMissing() {
         lock.lock();
         try {
@@ -253,14 +266,14 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** The current state of the group. */
+    /** Returns the current state of the group. */
     Map<String, Object> now() {
         return Map.of("group", GroupJson.group(group));
     }
 
     /**
-     * The position at which a reader continues that has seen all events up to this receipt. Empty if later events are
-     * no longer in the buffer.
+     * Returns the buffer position at which a reader resumes if it has seen all events up to the given receipt. Returns
+     * empty if some later events are not in the buffer.
      */
     Optional<Long> positionAfter(Receipt seen) {
         lock.lock();
@@ -274,7 +287,7 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** The position of the first event in the buffer. */
+    /** Returns the position of the first event in the buffer. */
     long first() {
         lock.lock();
         try {
@@ -284,7 +297,7 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** The position of the next event to come. */
+    /** Returns the position that the next event will have. */
     long end() {
         lock.lock();
         try {
@@ -294,7 +307,7 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** The receipt of the last event. */
+    /** Returns the receipt of the last event. */
     Receipt last() {
         lock.lock();
         try {
@@ -305,7 +318,7 @@ final class EventBuffer implements GroupListener {
     }
 
     /**
-     * Returns events from a position on. If there are none, waits for one, at most for this time.
+     * Returns events starting at the given position. If there are none, waits for an event until the timeout expires.
      *
      * @return empty if events after the position were dropped before they were read
      */
@@ -332,7 +345,7 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** No more events will come: ends the waiting of all readers. */
+    /** Marks the end of the events, and wakes all waiting readers. */
     void close() {
         lock.lock();
         try {

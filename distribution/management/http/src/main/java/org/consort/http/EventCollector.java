@@ -15,8 +15,9 @@ import org.consort.View;
 import org.consort.commands.ApiRequest;
 
 /**
- * Fills a group's event buffer while it has readers, and for some minutes longer, so that a reader that reconnects
- * misses nothing. Without readers, it does not listen to the group, since listening costs a copy of each message.
+ * Fills a group's event buffer while it has readers, and for some minutes after the last reader has left, so that a
+ * reader that reconnects misses nothing. Otherwise the collector does not listen to the group, because listening costs
+ * a copy of each message.
  */
 final class EventCollector implements GroupListener {
 
@@ -45,7 +46,7 @@ final class EventCollector implements GroupListener {
         }
     }
 
-    /** From now on, events are kept even if there are no readers. */
+    /** Makes the collector keep events from now on, even if there are no readers. */
     void keep() {
         lock.lock();
         try {
@@ -57,8 +58,8 @@ final class EventCollector implements GroupListener {
     }
 
     /**
-     * Registers a reader. Waits until it is known from where on the buffer is complete. A blocked group can't say that,
-     * and a reader that continues nowhere does not wait long for it.
+     * Registers a reader, and waits until the receipt after which the buffer is complete is known. A blocked group
+     * can't provide that receipt, so a reader that is not resuming an earlier stream waits only briefly.
      */
     void open(ApiRequest request, boolean continues) throws InterruptedException {
         CompletableFuture<Boolean> known;
@@ -73,8 +74,8 @@ final class EventCollector implements GroupListener {
     }
 
     /**
-     * Starts to fill the event buffer if necessary, and asks the group from where on it is complete until that is
-     * known.
+     * Starts filling the event buffer if necessary. Unless the receipt after which the buffer is complete is already
+     * known, requests a read point to determine that receipt.
      */
     private CompletableFuture<Boolean> startListening() {
         if (listening.isEmpty()) {

@@ -10,8 +10,9 @@ import org.consort.commands.Query;
 /**
  * Identifies an event, as {@code EPOCH:INDEX} or {@code EPOCH:INDEX:TIMELINE}.
  *
- * @param at its position in the log
- * @param timeline of its view. A group that is bootstrapped again uses the same receipts, but on another timeline
+ * @param at the event's position in the log
+ * @param timeline the timeline of the event's view. A group that is bootstrapped again reuses the same receipts, but on
+ *     another timeline
  */
 record EventId(Receipt at, OptionalLong timeline) {
 
@@ -33,7 +34,11 @@ record EventId(Receipt at, OptionalLong timeline) {
                 at, hasTimeline ? OptionalLong.of(Long.parseUnsignedLong(parts.group(2), HEX)) : OptionalLong.empty());
     }
 
-    /** @throws Problem if this id could stand for different events */
+    /**
+     * Returns this ID if it is unambiguous.
+     *
+     * @throws Problem if this ID has no timeline and could therefore identify different events
+     */
     EventId requireTimeline() {
         if (timeline.isEmpty() && !at.equals(Receipt.NONE)) {
             throw Query.wrong(

@@ -13,13 +13,13 @@ import org.consort.Receipt;
 import org.consort.commands.Json;
 
 /**
- * One client's stream of events: a line of JSON for each or, if the client asks for them, Server-Sent Events. It has no
- * queue. Where events are missing, since this node was not in the group or the client is too slow for the event buffer,
- * the stream says so.
+ * The event stream of one client. Each event is written as a line of JSON or, if the client requests it, as a
+ * Server-Sent Event. The stream has no queue of its own. If events are missing, because this node was not in the group
+ * or the client fell behind the event buffer, the stream reports the gap.
  */
 final class EventStream {
 
-    /** The position of a client that has seen nothing of the present history. */
+    /** The position of a client that has seen no event of the group's current history. */
     static final Receipt NOTHING = new Receipt(-1, -1);
 
     private static final int BATCH = 256;
@@ -36,7 +36,7 @@ final class EventStream {
         this.sentEvents = String.valueOf(request.getHeader("Accept")).contains(SENT_EVENTS);
     }
 
-    /** Writes events until the client disconnects or no more events will come. */
+    /** Writes events until the client disconnects or the event buffer is closed. */
     void run(Optional<Receipt> seen) throws IOException, InterruptedException {
         response.setContentType(sentEvents ? SENT_EVENTS : "application/x-ndjson");
         response.setCharacterEncoding("UTF-8");
@@ -44,14 +44,14 @@ final class EventStream {
         Receipt last = seen.orElse(NOTHING);
         EventId resumed = events.id(last);
         long position = begin(seen);
-        // The first event may come much later.
+        // Send the headers now, because the first event may occur much later.
         response.flushBuffer();
         while (!events.isClosed()) {
             Optional<List<GroupEvent>> batch = events.read(position, BATCH, QUIET_NANOS);
             if (batch.isEmpty()) {
                 position = events.first();
                 if (!resumed.equals(events.id(last))) {
-                    // This node is back in another history, which may use the same receipts again.
+                    // This node has rejoined with a different history, which may reuse the same receipts.
                     last = NOTHING;
                 }
                 write(compacted("this node was out of the group, or this client was too slow. Read the state again"));
@@ -70,7 +70,10 @@ final class EventStream {
         }
     }
 
-    /** Finds the position to begin at. If events before it are missing, the client is told. */
+    /**
+     * Returns the buffer position at which the stream starts. If the client has missed events before that position,
+     * writes an event that reports the gap.
+     */
     private long begin(Optional<Receipt> seen) throws IOException {
         if (seen.isEmpty()) {
             long end = events.end();

@@ -48,7 +48,7 @@ final class EventStreams {
                 .role(Role.WRITE);
     }
 
-    /** Has a permit for each stream, of any kind, that may still be opened. */
+    /** Returns a semaphore that has one permit for each additional stream, of any kind, that may be opened. */
     Semaphore room() {
         return room;
     }
@@ -86,7 +86,7 @@ final class EventStreams {
         }
     }
 
-    /** Whether an event is known to belong to the group's present history. */
+    /** Returns true if the event is known to belong to the group's current history. */
     private static boolean isInHistory(EventId seen, EventBuffer events, ApiRequest request)
             throws InterruptedException {
         Receipt at = seen.at();
@@ -94,7 +94,7 @@ final class EventStreams {
             return at.equals(Receipt.NONE);
         }
         if (!seen.equals(events.id(at)) && isBeyond(at, events.last())) {
-            // This node may only lag behind the one that the client comes from.
+            // This node may merely lag behind the node that the client used before, so catch up first.
             request.await(Outcome.of(request.group().readPoint()));
         }
         return seen.equals(events.id(at));
@@ -104,7 +104,10 @@ final class EventStreams {
         return at.epoch() > end.epoch() || at.index() > end.index();
     }
 
-    /** The last event that the client has seen: from the parameter or, when a browser reconnects, from its header. */
+    /**
+     * Returns the ID of the last event that the client has seen. The ID is taken from the query parameter or, when a
+     * browser reconnects, from the {@code Last-Event-ID} header.
+     */
     private static Optional<EventId> seen(ApiRequest apiRequest, HttpServletRequest request) {
         return apiRequest
                 .query()

@@ -19,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A request and its response. It uses no thread while the client is slow, or while the response is not known yet. The
- * memory for the bodies of all exchanges is limited. So clients that are slow or have gone do not keep others out.
+ * A request and its response. An exchange occupies no thread while it waits for a slow client or for a pending
+ * response, and the total memory for the bodies of all exchanges is limited. Slow or disconnected clients therefore
+ * can't lock out other clients.
  */
 final class Exchange {
 
@@ -47,17 +48,20 @@ final class Exchange {
         this.responseMemory = new BodyMemory(all.responseMemory);
     }
 
-    /** Reserves memory for the body of the request until the exchange ends. Returns false if there is too little. */
+    /**
+     * Reserves memory for the body of the request until the exchange ends. Returns false if too little memory is
+     * available.
+     */
     boolean hold(int bytes) {
         return requestMemory.hold(bytes);
     }
 
-    /** The request's body is read, so the connection can carry another request. */
+    /** Keeps the connection open for another request. Called once the request body has been read completely. */
     void keepConnection() {
         response.setHeader("Connection", null);
     }
 
-    /** The client has the response, or has gone. */
+    /** Ends the exchange, because the client has received the response or has disconnected. */
     void end() {
         if (ended.compareAndSet(false, true)) {
             requestMemory.release();
@@ -67,7 +71,7 @@ final class Exchange {
         }
     }
 
-    /** Sends a response, at once or when it becomes known. */
+    /** Sends a response immediately or, if it is pending, when it completes. */
     void send(ApiResponse answer) {
         if (answer.content() instanceof PendingBody pending) {
             pending.response().whenComplete((known, failure) -> async.start(() -> sendKnown(pending, known, failure)));
@@ -91,7 +95,10 @@ final class Exchange {
         }
     }
 
-    /** The request has been processed. So only a read may get status 503, which means that nothing was done. */
+    /**
+     * Returns the problem to send if there is no memory for the response. The request has already been processed, so
+     * only a read may get status 503, which means that nothing was changed.
+     */
     private Problem noMemoryForResponse() {
         return isRead
                 ? noMemory()
@@ -110,7 +117,8 @@ final class Exchange {
     private void sendKnown(PendingBody pending, @Nullable ApiResponse known, @Nullable Throwable failure) {
         if (client.isClosed()) {
             pending.giveUp().run();
-            // It may have closed only its output, and must not read an empty response with status 200.
+            // The client may have closed only its sending side, and must not then read an empty response with status
+            // 200.
             send(Refusals.unknown("the client closed its side of the connection, so the server abandoned the request")
                     .header("Connection", "close")
                     .response());

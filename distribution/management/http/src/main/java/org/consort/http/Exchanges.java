@@ -12,17 +12,20 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * All requests that the server is processing. Limits the memory for their bodies, and lets them end before the server
- * stops. Thread-safe.
+ * Tracks all requests that the server is processing. Limits the memory for their bodies, and lets the requests finish
+ * before the server stops. Thread-safe.
  */
 final class Exchanges {
 
     private static final long FLUSH_MILLIS = 500;
 
-    /** Has a permit for each byte that the bodies of requests may take together. */
+    /** The memory pool for all request bodies, with one permit per byte. */
     final Semaphore requestMemory = memory(2);
 
-    /** The same for responses. It is separate, so that incomplete requests can't hold back responses. */
+    /**
+     * The memory pool for all response bodies. It is separate from the pool for requests, so that incomplete requests
+     * can't block responses.
+     */
     final Semaphore responseMemory = memory(4);
 
     private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
@@ -30,13 +33,13 @@ final class Exchanges {
     private volatile boolean stopping;
     private volatile boolean isOverdue;
 
-    /** A part of the heap: see {@code docs/operations/memory-budget.md}. */
+    /** Returns a memory pool whose size is a fraction of the heap: see {@code docs/operations/memory-budget.md}. */
     private static Semaphore memory(int sixtyFourths) {
         return new Semaphore(
                 (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 64 * sixtyFourths));
     }
 
-    /** Begins an exchange. It has no time limit of its own: those who produce the response have one. */
+    /** Begins an exchange. The exchange has no timeout, because the code that produces the response applies its own. */
     Exchange begin(HttpServletRequest request, HttpServletResponse response) {
         AsyncContext async = request.startAsync(request, response);
         async.setTimeout(0);
@@ -44,7 +47,7 @@ final class Exchanges {
         return new Exchange(async, this);
     }
 
-    /** The server processes something until {@link #end}. */
+    /** Marks the server as busy until the matching call of {@link #end}. */
     void begin() {
         idle.acquireUninterruptibly();
     }
@@ -53,13 +56,14 @@ final class Exchanges {
         idle.release();
     }
 
-    /** Whether no new requests are accepted, and those that wait for something have to give up. */
+    /** Returns true if the server is stopping: it accepts no new requests, and waiting requests must give up. */
     boolean isStopping() {
         return stopping;
     }
 
     /**
-     * A copy of a future, which fails with a {@link TimeoutException} after this time, or just before the server stops.
+     * Returns a copy of the future that fails with a {@link TimeoutException} after the given time, or just before the
+     * server stops.
      */
     <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
         CompletableFuture<T> wait = future.copy().orTimeout(time.toNanos(), TimeUnit.NANOSECONDS);
@@ -72,9 +76,9 @@ final class Exchanges {
     }
 
     /**
-     * Accepts no more requests, and waits until all have ended. Those that still wait for their group then time out,
-     * because many clients and proxies repeat a request whose connection closes without a response. Returns false if
-     * some requests are left.
+     * Stops accepting requests, and waits up to the timeout for all requests to finish. Requests that are still waiting
+     * for their group are then answered with a timeout, because many clients and proxies retry a request whose
+     * connection closes without a response. Returns false if some requests remain unfinished.
      */
     boolean stop(long timeoutMillis) {
         stopping = true;

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the Apache Felix Web Console on this server while {@code webconsole = true} is configured. Installs and starts
- * the bundles of the distribution's folder {@code webconsole/}, and uninstalls them afterwards. Otherwise none of them
- * is installed.
+ * the bundles of the distribution's folder {@code webconsole/}, and uninstalls them afterwards. Without that setting,
+ * none of these bundles is installed.
  */
 @Component(
         service = FelixWebConsole.class,
@@ -37,9 +37,11 @@ public final class FelixWebConsole {
     private final List<Bundle> installed = new ArrayList<>();
 
     /**
-     * Starts it, if it is configured, when the server listens and its access filter is registered.
+     * Starts the Web Console if it is configured. Called when the server is listening and its access filter is
+     * registered.
      *
-     * @throws IllegalStateException if a bundle is missing or does not start; then none stays installed
+     * @throws IllegalStateException if a bundle is missing or does not start. In that case none of the bundles remains
+     *     installed
      */
     @Activate
     public FelixWebConsole(
@@ -68,8 +70,8 @@ public final class FelixWebConsole {
     private void start(Path folder) throws IOException, BundleException {
         try (Stream<Path> jars = Files.list(folder)) {
             for (Path jar : jars.sorted().toList()) {
-                // By reference: if the process is killed, the launcher uninstalls the bundles at the next start,
-                // because they belong to no start level.
+                // Install by reference. If the process is killed, the launcher then uninstalls the bundles at the next
+                // start, because they belong to no start level.
                 installed.add(bundles.installBundle("reference:" + jar.toUri()));
             }
         }
@@ -78,7 +80,7 @@ public final class FelixWebConsole {
         }
     }
 
-    /** Uninstalls it. */
+    /** Uninstalls the bundles of the Web Console. */
     @Deactivate
     public void stop() {
         for (Bundle bundle : installed) {

@@ -9,14 +9,15 @@ import org.consort.commands.GroupJson;
 /**
  * An event of a group, in the order of its log.
  *
- * @param at its position in the log; for a change of the stack, the last entry before it
+ * @param at the event's position in the log; for a stack change, the position of the last entry before the change
  * @param type {@code view}, {@code message}, {@code stack}, {@code state} or {@code compacted}
- * @param bytes of memory that it takes in the event buffer
- * @param facts its other fields; evaluated by the readers, so that the group's callback thread writes no JSON
+ * @param bytes the memory that the event occupies in the event buffer
+ * @param facts supplies the event's other fields. The readers evaluate it, so that the group's callback thread writes
+ *     no JSON
  */
 record GroupEvent(Receipt at, String type, int bytes, Supplier<Map<String, Object>> facts) {
 
-    /** Whether it is new to a reader that has seen all events up to this receipt. */
+    /** Returns true if this event is new to a reader that has seen all events up to the given receipt. */
     boolean isAfter(Receipt seen) {
         // An event of a later epoch is new at any index: after a forced change, a group may have fewer entries than
         // before.

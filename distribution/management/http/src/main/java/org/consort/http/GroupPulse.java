@@ -16,9 +16,9 @@ import org.consort.View;
 import org.consort.commands.GroupJson;
 
 /**
- * Samples the state of a group once a second while it has watchers, who all share the sample. It has counters and no
- * messages, so the load of the group makes no difference to a browser. There is no thread for it: the first watcher
- * that waits for a sample that is due takes it. Thread-safe.
+ * Samples the state of a group once a second while clients are watching. All watchers share each sample. A sample
+ * contains counters but no messages, so the group's load does not affect a browser. There is no sampling thread: when a
+ * sample is due, the first waiting watcher takes it. Thread-safe.
  */
 final class GroupPulse {
 
@@ -28,8 +28,8 @@ final class GroupPulse {
     /**
      * The sample of one second.
      *
-     * @param number of the sample, in order
-     * @param rates that the plots show
+     * @param number the sequence number of the sample
+     * @param rates the rates that the plots show
      * @param facts the state of the group and its members
      */
     record Sample(long number, Map<String, Object> rates, Map<String, Object> facts) {}
@@ -61,11 +61,13 @@ final class GroupPulse {
         return messages;
     }
 
-    /** Waits for the sample after this one. Returns empty if there will be none. */
+    /**
+     * Waits for a sample that is newer than the sample with the given number. Returns empty once sampling is closed.
+     */
     Optional<Sample> next(long number) throws InterruptedException {
         lock.lock();
         try {
-            // The last sample may be old, from an earlier watcher.
+            // The latest sample may be stale, because it was taken for an earlier watcher.
             while (!closed && (taken <= number || System.nanoTime() - takenNanos > 2 * EACH_NANOS)) {
                 long left = EACH_NANOS - (System.nanoTime() - takenNanos);
                 if (left <= 0) {
@@ -80,7 +82,7 @@ final class GroupPulse {
         }
     }
 
-    /** The rates of the last two minutes, as far as there were watchers; the oldest first. */
+    /** Returns the rates of the last two minutes in which there were watchers, oldest first. */
     List<Map<String, Object>> rates() {
         lock.lock();
         try {
@@ -124,7 +126,10 @@ final class GroupPulse {
                 .toList();
     }
 
-    /** Counters start with the node, so a rate needs two samples, a short time apart. */
+    /**
+     * Computes the rates since the previous sample. The counters are totals since the node started, so a rate needs two
+     * samples that were taken a short time apart.
+     */
     private Map<String, Object> rates(Statistics statistics, double seconds) {
         long entriesNow = statistics.number("entries");
         long bytesNow = statistics.number("bytes");
@@ -138,7 +143,7 @@ final class GroupPulse {
         return rates;
     }
 
-    /** Ends the waiting of all watchers. */
+    /** Stops sampling, and wakes all waiting watchers. */
     void close() {
         lock.lock();
         try {

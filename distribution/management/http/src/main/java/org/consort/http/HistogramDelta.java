@@ -5,14 +5,17 @@ import java.util.Map;
 import org.consort.Statistics;
 
 /**
- * The part of a histogram that is new since it was last read. The histograms in a group's statistics count from the
- * start of the node.
+ * Computes the values that were added to a histogram since it was last read. The histograms in a group's statistics are
+ * cumulative since the node started.
  */
 final class HistogramDelta {
 
     private Map<Long, Long> before = Map.of();
 
-    /** Upper bounds of the median and the 99th percentile since the last call; empty if there are no new values. */
+    /**
+     * Returns upper bounds of the median and the 99th percentile of the values added since the last call, or an empty
+     * map if there are no new values.
+     */
     Map<String, Object> take(Statistics.Histogram histogram) {
         Map<Long, Long> now = new LinkedHashMap<>();
         for (int i = 0; i < histogram.bounds().size(); i++) {

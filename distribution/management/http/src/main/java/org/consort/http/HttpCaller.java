@@ -28,7 +28,7 @@ record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Ex
                 && ClientConnection.of(request).isOwn();
     }
 
-    /** Browsers name the origin of all requests that may change something. */
+    /** Browsers send an {@code Origin} header with every request that may change something. */
     @Override
     public boolean isFromPage() {
         return request.getHeader("Origin") != null;

@@ -30,9 +30,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has Felix HTTP listen at an address. Felix HTTP opens its port when it gets a configuration
- * ({@code org.apache.felix.http.require.config} is set in the framework's properties), and closes it when that is
- * deleted.
+ * Makes Felix HTTP listen at an address. Felix HTTP opens its port when it receives a configuration
+ * ({@code org.apache.felix.http.require.config} is set in the framework's properties), and closes the port when the
+ * configuration is deleted.
  */
 final class HttpListener implements HttpConfiguration.Customizer {
 
@@ -42,15 +42,20 @@ final class HttpListener implements HttpConfiguration.Customizer {
     private static final String PORT = "org.osgi.service.http.port";
     private static final long START_SECONDS = 5;
 
-    /** Event streams send something at least every ten seconds. */
+    /**
+     * The minimum idle timeout of a connection. It does not close event streams, which send data at least every ten
+     * seconds.
+     */
     private static final long IDLE_MILLIS = 30_000;
 
-    /** Threads for operators, who need the server most when all others are busy. */
+    /**
+     * The number of threads that are reserved for operators, who need the server most when all other threads are busy.
+     */
     static final int RESERVED_THREADS = 8;
 
     /**
-     * Threads in addition to these and those for requests and streams: for connections, and for requests that are
-     * answered at once.
+     * The number of threads for connection handling and for requests that are answered immediately. These are in
+     * addition to the threads for operators, waiting requests and streams.
      */
     private static final int MORE_THREADS = 16;
 
@@ -71,9 +76,9 @@ final class HttpListener implements HttpConfiguration.Customizer {
     }
 
     /**
-     * Has the server opened, which happens soon after this returns.
+     * Tells Felix HTTP to open the server, which it does shortly after this method returns.
      *
-     * @throws IllegalStateException if the port is taken
+     * @throws IllegalStateException if the port is already in use
      */
     void open() throws IOException {
         closeStartupServer();
@@ -82,9 +87,9 @@ final class HttpListener implements HttpConfiguration.Customizer {
     }
 
     /**
-     * Felix HTTP is starting, in the thread of Config Admin, and has yet to find its servlets. It has opened a port
-     * before anything could keep it from answering with status 404. So that was a spare port, and the stopped connector
-     * gets the real address only now.
+     * Moves the stopped connector to the real address. Called on the thread of Config Admin while Felix HTTP is
+     * starting and has not found its servlets yet. Felix HTTP opens a port before anything can prevent it from
+     * answering with status 404, so it was first given a temporary port.
      */
     void starting(ServerConnector stopped) {
         stopped.setHost(settings.host());
@@ -92,7 +97,10 @@ final class HttpListener implements HttpConfiguration.Customizer {
         started = pendingUpdates();
     }
 
-    /** Felix Config Admin calls managed services in order, so it calls a new one after all earlier updates. */
+    /**
+     * Returns a future that completes when Config Admin has delivered all pending updates. Felix Config Admin calls
+     * managed services in order, so it calls a newly registered service only after all earlier updates.
+     */
     private Future<?> pendingUpdates() {
         CompletableFuture<Boolean> called = new CompletableFuture<>();
         ServiceRegistration<?> marker = bundles.registerService(
@@ -130,7 +138,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
         }
     }
 
-    /** Fails if the port is taken. Felix HTTP would only log that. */
+    /** Fails if the port is already in use. Felix HTTP would only log that error. */
     private static void refuseIfTaken(HttpSettings settings) {
         try (ServerSocket free = new ServerSocket()) {
             free.setReuseAddress(true);
@@ -165,8 +173,9 @@ final class HttpListener implements HttpConfiguration.Customizer {
     /** Closes the server that {@link #open} has opened. The port is free when this returns. */
     void close() throws IOException {
         closing = true;
-        // Felix HTTP must not start or stop in two threads at once. Config Admin reports the deletion in its own
-        // thread, perhaps while the bundle of Felix HTTP stops, so nothing may be left to do by then.
+        // Felix HTTP must not be started or stopped by two threads at once. Config Admin reports the deletion of the
+        // configuration on its own thread, possibly while the Felix HTTP bundle is stopping, so the server must already
+        // be closed by then.
         awaitPendingUpdates();
         try {
             server.updated(null);

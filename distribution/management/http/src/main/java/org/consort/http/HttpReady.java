@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A component that is active while the server listens. Until then it counts as missing, so that {@code consort start}
- * waits for it.
+ * A component that is active while the server is listening. Until the server listens, the component is reported as
+ * missing, which makes {@code consort start} wait for the server.
  */
 @Component(
         service = HttpReady.class,

@@ -16,9 +16,10 @@ import org.consort.spi.Settings;
  * @param host the address to listen on
  * @param port the port
  * @param credentials the file of tokens; empty if none are required
- * @param names by which clients may address it, in addition to the address and the names of the loopback
- * @param hasWebConsole whether the Felix Web Console runs on it
- * @param bounds on requests
+ * @param names the host names by which clients may address the server, in addition to its address and the loopback
+ *     names
+ * @param hasWebConsole true if the Felix Web Console runs on the server
+ * @param bounds the limits on requests
  */
 record HttpSettings(
         String host, int port, Optional<Path> credentials, List<String> names, boolean hasWebConsole, Bounds bounds) {
@@ -42,12 +43,13 @@ record HttpSettings(
     /**
      * Limits on requests.
      *
-     * @param bodyBytes the largest body of a request
-     * @param connections how many connections are open at once
-     * @param requests how many requests are processed at once; others are told to try again later
-     * @param streams how many event streams are open at once
+     * @param bodyBytes the maximum size of a request body
+     * @param connections the maximum number of open connections
+     * @param requests the maximum number of requests that are processed at once. Further requests are told to try again
+     *     later
+     * @param streams the maximum number of open event streams
      * @param timeoutMillis how long a request waits for its group, and for its body
-     * @param keepsEvents whether events are kept before anybody reads them
+     * @param keepsEvents true if events are buffered even before any client reads them
      */
     record Bounds(int bodyBytes, int connections, int requests, int streams, long timeoutMillis, boolean keepsEvents) {}
 
@@ -90,7 +92,7 @@ record HttpSettings(
         return settings;
     }
 
-    /** Host and port, in the format of a URL. */
+    /** Returns the host and port, formatted as in a URL. */
     String address() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }

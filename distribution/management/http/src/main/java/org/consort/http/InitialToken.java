@@ -18,7 +18,7 @@ import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a random token if there is none, since a default token would be known to everybody. */
+/** Generates a random token if none exists, because a default token would be known to everybody. */
 final class InitialToken {
 
     private static final Logger LOG = LoggerFactory.getLogger(InitialToken.class);
@@ -26,7 +26,7 @@ final class InitialToken {
 
     private InitialToken() {}
 
-    /** The file of tokens: the configured one, else one in the container's data folder. */
+    /** Returns the path of the token file: the configured path, or else a file in the container's data folder. */
     static Path place(HttpSettings settings, BundleContext bundles) {
         return settings.credentials()
                 .or(() -> Optional.ofNullable(bundles.getProperty("consort.data"))
@@ -38,7 +38,10 @@ final class InitialToken {
                                 "org.consort.http: there is no directory for a token: set the framework property consort.data"));
     }
 
-    /** In another container than ours, the server may start before the node has created its directory. */
+    /**
+     * Creates the data directory if necessary. In a third-party OSGi container, the server may start before the node
+     * has created the directory.
+     */
     private static Path created(Path data) {
         try {
             return Files.isDirectory(data)
@@ -55,7 +58,7 @@ final class InitialToken {
      * Creates the file of credentials if it does not exist, with one random token. Only its owner can read it.
      *
      * @return the file
-     * @throws IllegalArgumentException if it can't be made
+     * @throws IllegalArgumentException if the file can't be created
      */
     static Path in(Path file) {
         byte[] token = new byte[BYTES];
@@ -69,7 +72,7 @@ final class InitialToken {
                     "credentials={} created with a random token: in a browser, enter it as the password, with any user name",
                     file);
         } catch (FileAlreadyExistsException e) {
-            // Written by the user, or created at an earlier start.
+            // The file was written by the user, or created at an earlier start.
             LOG.debug("credentials={}", file);
         } catch (IOException e) {
             throw new IllegalArgumentException(
@@ -78,7 +81,10 @@ final class InitialToken {
         return file;
     }
 
-    /** On a full disk, an empty file would stay, and the next start would refuse it. */
+    /**
+     * Writes the token, and deletes the file if the write fails. Otherwise a full disk would leave an empty file, which
+     * the next start would refuse.
+     */
     private static void writeOrDelete(WritableByteChannel out, byte[] line, Path file) throws IOException {
         try {
             Channels.newOutputStream(out).write(line);

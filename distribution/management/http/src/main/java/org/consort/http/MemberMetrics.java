@@ -9,7 +9,9 @@ import org.consort.Statistics;
 import org.consort.View;
 import org.consort.commands.GroupJson;
 
-/** The members in a group's statistics, which have the keys {@code member.NAME.WHAT}. */
+/**
+ * Extracts per-member metrics from a group's statistics, in which they have keys of the form {@code member.NAME.WHAT}.
+ */
 final class MemberMetrics {
 
     private static final Map<String, String> NUMBERS = Map.of(
@@ -22,9 +24,10 @@ final class MemberMetrics {
 
     private MemberMetrics() {}
 
-    /** All members of a view, the oldest first. */
+    /** Returns the metrics of all members of a view, oldest member first. */
     static List<Map<String, Object>> all(View view, Group group, Statistics statistics) {
-        // The status names the oldest member if the protocol has no leader. Such a protocol lacks this statistic.
+        // If the protocol has no leader, the status reports the oldest member as the leader. Such a protocol is
+        // recognised by its missing 'leader' statistic.
         boolean hasLeader = statistics.has(group.stack().protocol() + ".leader");
         String leader = group.status()
                 .leader()

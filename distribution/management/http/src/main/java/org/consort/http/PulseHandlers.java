@@ -21,7 +21,7 @@ import org.consort.spi.access.Role;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state and load of groups, for the console and for dashboards. */
+/** The routes that report the state and load of groups to the console and to dashboards. */
 final class PulseHandlers {
 
     private static final Logger LOG = LoggerFactory.getLogger(PulseHandlers.class);
@@ -29,7 +29,7 @@ final class PulseHandlers {
     private final Semaphore room;
     private final Map<Group, GroupPulse> pulses = new ConcurrentHashMap<>();
 
-    /** @param room has a permit for each stream that may still be opened */
+    /** @param room a semaphore with one permit for each additional stream that may be opened */
     PulseHandlers(Semaphore room) {
         this.room = room;
     }
@@ -93,7 +93,7 @@ final class PulseHandlers {
             } catch (IOException e) {
                 LOG.debug("group={} a pulse stream client disconnected", pulse.name(), e);
             } catch (InterruptedException e) {
-                // The server is stopping, and so does the stream.
+                // The server is stopping, so the stream ends.
                 Thread.currentThread().interrupt();
             } finally {
                 room.release();

@@ -12,9 +12,9 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 
 /**
- * Measures the latency of a linearizable read several times a second while there are watchers: from the request until
- * this member has everything that the group had acknowledged. That is about as long as the protocol takes to agree, and
- * it can be measured in an idle group too. Thread-safe.
+ * Measures the latency of a linearizable read several times a second while clients are watching. The latency is the
+ * time from the request until this member has delivered everything that the group had acknowledged. It approximates the
+ * time that the protocol needs to reach agreement, and can be measured even in an idle group. Thread-safe.
  */
 final class ReadProbe {
 
@@ -34,8 +34,8 @@ final class ReadProbe {
     }
 
     /**
-     * Returns what was measured since the last call; empty if nothing was. Measuring continues for some seconds after
-     * it.
+     * Returns the latencies measured since the last call, or an empty map if there are none. Measuring continues for a
+     * few seconds after each call.
      */
     Map<String, Object> take(long nowNanos) {
         Map<String, Object> facts = new LinkedHashMap<>();

@@ -19,8 +19,9 @@ import org.consort.commands.GroupJson;
 import org.consort.commands.Json;
 
 /**
- * The messages delivered last, for display. It listens only for a while after a request, and in a busy group only until
- * it has a full page, so that the group is not slowed down by a copy of each message. Thread-safe.
+ * Collects the most recently delivered messages for display. It listens to the group only for a while after a request,
+ * and in a busy group only until it has a full page, so that copying each message does not slow the group down.
+ * Thread-safe.
  */
 final class RecentMessages implements GroupListener {
 
@@ -41,14 +42,17 @@ final class RecentMessages implements GroupListener {
         this.group = group;
     }
 
-    /** Returns messages, the newest first. If it was not listening, waits up to a second for messages. */
+    /**
+     * Returns recent messages, newest first. If this object was not listening to the group, it starts to listen and
+     * waits up to a second for messages.
+     */
     List<Map<String, Object>> page(int most) throws InterruptedException {
         lock.lock();
         try {
             askedNanos = System.nanoTime();
             since = 0;
             if (listening.isEmpty()) {
-                // Older messages would be followed by a gap that nobody could see.
+                // Discard older messages, because an invisible gap would separate them from the new messages.
                 last.clear();
                 listening = Optional.of(group.listen(this));
                 long left = FIRST_NANOS;
@@ -84,7 +88,7 @@ final class RecentMessages implements GroupListener {
         }
     }
 
-    /** The page would not show where messages are missing. */
+    /** Discards the collected messages, because the page could not show where messages are missing. */
     @Override
     public void onGap(long afterIndex, long toIndex) {
         lock.lock();

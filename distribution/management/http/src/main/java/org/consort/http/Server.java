@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP API of this node, configured by {@code org.consort.http}: a servlet that answers requests, and an access
- * filter that checks them before this and all other servlets. Both are registered with Felix HTTP by the HTTP
- * Whiteboard.
+ * filter that checks each request before it reaches this or any other servlet. Both are registered with Felix HTTP
+ * through the HTTP Whiteboard.
  */
 @Component(
         service = Server.class,
@@ -87,9 +87,10 @@ public final class Server {
     }
 
     /**
-     * Has the server opened, which happens soon after this returns.
+     * Registers the filter and the servlet, and tells Felix HTTP to open the server, which it does shortly after this
+     * method returns.
      *
-     * @throws IllegalStateException if it can't listen at its address
+     * @throws IllegalStateException if the server can't listen at its address
      */
     @Activate
     public void open() throws IOException {
@@ -109,14 +110,14 @@ public final class Server {
         try {
             listener.open();
         } catch (IOException | RuntimeException e) {
-            // In this case, close() is never called, and the services registered here would take precedence over those
-            // of the next instance.
+            // If activation fails, close() is never called, and the services registered here would take precedence over
+            // those of the next instance.
             registrations.forEach(ServiceRegistration::unregister);
             throw e;
         }
     }
 
-    /** Closes the server, and then the services that it used. */
+    /** Closes the server, and then unregisters the services that the server used. */
     @Deactivate
     public void close() throws IOException {
         try {

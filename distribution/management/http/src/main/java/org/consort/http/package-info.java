@@ -6,9 +6,10 @@
  * runs entirely on a thread of the HTTP server. It waits for the group's answers there, and never on a thread of the
  * group.
  *
- * <p>Other bundles can add pages by the HTTP Whiteboard: they register a {@code jakarta.servlet.Servlet} service with
- * the property {@code osgi.http.whiteboard.servlet.pattern}, for example {@code /metrics}.
- * {@link org.consort.http.AccessFilter} checks the requests to them too, so they need no protection of their own.
+ * <p>Other bundles can add pages through the HTTP Whiteboard: they register a {@code jakarta.servlet.Servlet} service
+ * with the property {@code osgi.http.whiteboard.servlet.pattern}, for example {@code /metrics}.
+ * {@link org.consort.http.AccessFilter} also checks the requests to such pages, so the pages need no protection of
+ * their own.
  */
 @NullMarked
 package org.consort.http;

@@ -28,13 +28,13 @@ import org.consort.spi.access.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Which requests pass the access filter, and which configurations are accepted at all. */
+/** Tests which requests pass the access filter, and which configurations are accepted. */
 class AccessFilterTest {
 
     private static final String TOKEN = "0123456789abcdef0123456789abcdef";
     private static final int PASSED = 0;
 
-    /** A pseudo-header of the tests: the path of the request. */
+    /** A pseudo-header with which a test sets the path of the request. */
     private static final String PATH = ":path";
 
     @TempDir
@@ -43,13 +43,16 @@ class AccessFilterTest {
     /** The users that the filter reports to the servlets. */
     private final List<String> users = new ArrayList<>();
 
-    /** How many requests were denied access. */
+    /** The audit log, which counts the requests that were denied access. */
     private final AuditLog audit = new AuditLog();
 
     /** The roles that the filter reports to the servlets. */
     private final List<String> roles = new ArrayList<>();
 
-    /** The status of the response to a request with these headers; {@link #PASSED} if the filter lets it through. */
+    /**
+     * Sends a request with the given headers through the filter. Returns the response status, or {@link #PASSED} if the
+     * filter admits the request.
+     */
     private int ask(AccessFilter filter, String method, Map<String, String> headers) throws Exception {
         AtomicInteger status = new AtomicInteger(-1);
         InvocationHandler request = (proxy, asked, arguments) -> switch (asked.getName()) {

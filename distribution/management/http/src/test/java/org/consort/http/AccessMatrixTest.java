@@ -44,8 +44,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Crosses every operation of {@code docs/openapi.yaml} with every kind of client, and with every kind of table that it
- * can name.
+ * Tests every operation of {@code docs/openapi.yaml} with every kind of client, and with every kind of table that the
+ * operation can name.
  */
 class AccessMatrixTest {
 
@@ -53,7 +53,10 @@ class AccessMatrixTest {
     static final ConsortExtension CONSORT = ConsortExtension.withMembers(1)
             .settings(settings -> settings.protocol("quorum").with("quorum.storage", "durable"));
 
-    /** Clients by their rights, the fewest first. The one without a token is on the loopback address. */
+    /**
+     * The kinds of client, ordered from least to most privileged. The anonymous client has no token and connects from
+     * the loopback address.
+     */
     private enum Client {
         READ,
         WRITE,
@@ -62,8 +65,9 @@ class AccessMatrixTest {
     }
 
     /**
-     * Each line has the weakest client that is admitted, and a request. "reads" and "writes" depend on the table. A
-     * request may be one that fails after its client was admitted.
+     * The access rules. Each line names the least privileged client that is admitted, followed by a request. For
+     * "reads" and "writes", that client depends on the table. A request may fail for other reasons after its client was
+     * admitted.
      */
     private static final String RULES = """
             READ      GET /v1/modules
@@ -121,7 +125,7 @@ class AccessMatrixTest {
             WRITE     POST ~/agreements/{agreement}/freeze
             """;
 
-    /** The same for the routes of the add-ons. */
+    /** The access rules for the routes of the add-ons, in the same format. */
     private static final String ADDON_RULES = """
             READ      GET ~/standby
             OPERATE   POST ~/standby/{service}/move

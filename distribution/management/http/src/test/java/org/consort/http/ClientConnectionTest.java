@@ -24,7 +24,7 @@ class ClientConnectionTest {
                 assertEquals(false, connection.isClosed());
                 assertEquals(true, connection.isOwn());
 
-                // Somebody else can have the same port at another address.
+                // Another user's process can use the same port on a different address.
                 InetSocketAddress other = new InetSocketAddress("127.0.0.2", end.getPort());
                 assertEquals(false, new ClientConnection(connection.server(), other).isOwn());
             }

@@ -24,7 +24,7 @@ import org.consort.View;
 import org.consort.testkit.abstraction.StubGroup;
 import org.junit.jupiter.api.Test;
 
-/** What a client receives, and when. */
+/** Tests which events a stream client receives, and when they are flushed. */
 class EventStreamTest {
 
     private static final MemberId A = new MemberId("a", 1);
@@ -32,10 +32,10 @@ class EventStreamTest {
     private final EventBuffer events =
             new EventBuffer(new StubGroup(() -> A, () -> EventBufferTest.view(1, 1, A), () -> EventBufferTest.CONTROL));
 
-    /** What the client has after each flush. */
+    /** The text that the client received with each flush. */
     private final List<String> received = new ArrayList<>();
 
-    /** Reads until as much was flushed as there are steps. After each flush, the next step runs. */
+    /** Runs an event stream, and runs the next step after each flush. The last step must end the stream. */
     private void read(Optional<Receipt> seen, Runnable... steps) throws Exception {
         ByteArrayOutputStream sent = new ByteArrayOutputStream();
         ServletOutputStream out = new ServletOutputStream() {
@@ -77,7 +77,7 @@ class EventStreamTest {
         assertTrue(events.onReadPoint(new Outcome.Done<>(new Receipt(1, index), new Receipt(1, index))));
     }
 
-    /** Else a client of a quiet group waits ten seconds for the headers. */
+    /** Otherwise the client of an idle group would wait ten seconds for the headers. */
     @Test
     void headers_and_begin_event_are_flushed_before_any_group_event_occurs() throws Exception {
         completeFrom(1);

@@ -14,7 +14,7 @@ import java.util.Map;
 import org.consort.commands.ApiResponse;
 import org.junit.jupiter.api.Test;
 
-/** What clients get while others use up the memory for bodies. */
+/** Tests the responses that clients get while other clients have used up the memory for bodies. */
 class ExchangeTest {
 
     private static final int LARGE = 2 * BodyMemory.FREE_BYTES;

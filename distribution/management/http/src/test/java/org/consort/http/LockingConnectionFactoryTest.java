@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class LockingConnectionFactoryTest {
 
-    /** Resumes reading after the error response. */
+    /** The task with which Jetty resumes reading after the error response. */
     private final CompletableFuture<Runnable> resumption = new CompletableFuture<>();
 
     private final CompletableFuture<Thread> resumed = new CompletableFuture<>();

@@ -51,7 +51,9 @@ class OpenApiTest {
         return node.has("$ref") ? contract.at(node.get("$ref").asText().substring(1)) : node;
     }
 
-    /** A property of each operation in the contract, by {@code METHOD path}. */
+    /**
+     * Returns the query parameters or the body fields of each operation in the contract, keyed by {@code METHOD path}.
+     */
     private Map<String, Set<String>> promised(String what) {
         Map<String, Set<String>> promised = new TreeMap<>();
         contract.get("paths")

@@ -15,7 +15,7 @@ import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The response to a write that is still in flight when the server or the group goes away. */
+/** Tests the response to a write that is still in flight when the server stops or the group is removed. */
 class StoppingTest {
 
     @RegisterExtension

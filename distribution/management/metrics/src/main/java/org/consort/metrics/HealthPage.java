@@ -20,7 +20,8 @@ final class HealthPage extends HttpServlet {
     private static final long FRESH_NANOS = 500_000_000;
 
     /**
-     * The last results. Many requests at once must not make a healthy node seem dead because they wait for each other.
+     * Caches the last result of each probe. Otherwise many concurrent requests would queue behind each other and make a
+     * healthy node appear dead.
      */
     private final transient Map<Probe, Result> results = new ConcurrentHashMap<>();
 

@@ -10,7 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
 
-/** Answers scrapes of Prometheus, in the format that it requests. */
+/** Answers Prometheus scrapes, in the format that the scraper requests. */
 final class MetricsPage extends HttpServlet {
 
     private static final long serialVersionUID = 1L;

@@ -14,11 +14,11 @@ import org.consort.spi.transport.Transport;
 /**
  * The parts of this node that are monitored. Thread-safe.
  *
- * @param groups that are open
- * @param transports with their names
- * @param denials how many HTTP requests were denied access
+ * @param groups the open groups
+ * @param transports the transports, with their names
+ * @param denials the counters of HTTP requests that were denied access
  * @param extensions returns the current extensions, with their health checks and gauges
- * @param configured names of the groups that should be open
+ * @param configured returns the names of the groups that should be open
  * @param timeoutMillis how long a group's thread may be inactive before it counts as stuck
  */
 record MonitoredNode(
@@ -29,7 +29,10 @@ record MonitoredNode(
         Supplier<Set<String>> configured,
         long timeoutMillis) {
 
-    /** Far longer than the suspicion timeout of other members, and longer than a transport's bundle may be missing. */
+    /**
+     * The default time after which a group's thread counts as stuck. It is far longer than the suspicion timeout of
+     * other members, and longer than the time for which a transport's bundle may be missing.
+     */
     private static final long TIMEOUT_MILLIS = 30_000;
 
     MonitoredNode(Supplier<Extensions> extensions, Supplier<Set<String>> configured) {

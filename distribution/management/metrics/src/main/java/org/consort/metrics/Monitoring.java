@@ -81,7 +81,7 @@ public final class Monitoring {
         node.denials().add(count);
     }
 
-    /** Removes it. */
+    /** Removes a counter of requests that were denied access. */
     public void removeDenials(LongSupplier count) {
         node.denials().remove(count);
     }
@@ -102,14 +102,14 @@ public final class Monitoring {
         registrations.add(bundles.registerService(type, service, new Hashtable<>(properties)));
     }
 
-    /** Unregisters them. */
+    /** Unregisters the pages and the checks. */
     @Deactivate
     public void close() {
         registrations.forEach(ServiceRegistration::unregister);
         watchdog.close();
     }
 
-    /** The names of the groups that are configured for this node. */
+    /** Returns the names of the groups that are configured for this node. */
     private Set<String> configured() {
         try {
             Configuration[] found = configurations.listConfigurations("(service.factoryPid=org.consort.group)");

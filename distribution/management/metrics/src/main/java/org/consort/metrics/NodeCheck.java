@@ -4,7 +4,7 @@ import java.util.List;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
 
-/** A probe as an Apache Felix health check. */
+/** Adapts a probe to the Apache Felix health check interface. */
 record NodeCheck(Probe probe, MonitoredNode node, Watchdog watchdog) implements HealthCheck {
 
     @Override

@@ -13,7 +13,7 @@ import org.consort.commands.Extension;
  * members, addresses or reasons.
  */
 enum Probe {
-    /** Whether the process should keep running: no group's thread is stuck. */
+    /** Checks that no group's thread is stuck. If this probe fails, the process should be restarted. */
     LIVE {
         @Override
         void collectFaults(MonitoredNode node, List<String> faults) {
@@ -27,8 +27,8 @@ enum Probe {
         }
     },
     /**
-     * Whether the node is in all configured groups, none of them is blocked or lacks this node's vote, and their models
-     * run, and the checks of the extensions pass.
+     * Checks that the node is a member of all configured groups, that no group is blocked, that this node's vote counts
+     * in each group, that the groups' models are running, and that the checks of the extensions pass.
      */
     READY {
         @Override
@@ -57,7 +57,10 @@ enum Probe {
             missing.forEach(name -> faults.add("group '" + name + "' is not open"));
         }
     },
-    /** Whether the node has no problem that an operator should look into, even if it works. */
+    /**
+     * Checks that the node has no problem that an operator should investigate. This probe can fail even though the node
+     * still works.
+     */
     HEALTHY {
         @Override
         void collectFaults(MonitoredNode node, List<String> faults) {
@@ -82,7 +85,7 @@ enum Probe {
 
     abstract void collectFaults(MonitoredNode node, List<String> faults);
 
-    /** The name in URLs and tags. */
+    /** Returns the name of this probe in URLs and health check tags. */
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }

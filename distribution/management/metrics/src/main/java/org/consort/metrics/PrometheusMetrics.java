@@ -28,14 +28,16 @@ import org.consort.monitoring.StatisticsSample;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All metrics of a node, in the types of Prometheus. */
+/** Converts all metrics of a node to the Prometheus data model. */
 final class PrometheusMetrics {
 
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusMetrics.class);
 
     private PrometheusMetrics() {}
 
-    /** The names of all metrics but those of the JVM and of extensions, as Prometheus shows them. */
+    /**
+     * Returns the names of all metrics as Prometheus shows them, except for the metrics of the JVM and of extensions.
+     */
     static Set<String> names() {
         Set<String> names = new TreeSet<>(Set.of(
                 "consort_group_stack_info",
@@ -72,7 +74,10 @@ final class PrometheusMetrics {
         return new MetricSnapshots(all);
     }
 
-    /** An extension's mistake must not cost the operator all other metrics. */
+    /**
+     * Adds the gauge of an extension. A faulty gauge is logged and omitted, so that the operator still gets all other
+     * metrics.
+     */
     private static void add(Extension.Gauge gauge, List<Group> groups, List<MetricSnapshot> all) {
         try {
             if (names().contains(gauge.name())
@@ -139,8 +144,9 @@ final class PrometheusMetrics {
     }
 
     /**
-     * Labels that can change are on a separate metric, to be joined with the others, so that the series of a counter
-     * continues when the protocol changes.
+     * Returns the info metric that describes each group's stack. Labels that can change are on this separate metric,
+     * which queries can join with other metrics, so that the time series of a counter continues when the protocol
+     * changes.
      */
     private static MetricSnapshot stacks(List<StatisticsSample> groups) {
         InfoSnapshot.Builder info =

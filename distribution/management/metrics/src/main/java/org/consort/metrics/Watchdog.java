@@ -12,8 +12,8 @@ import java.util.concurrent.TimeoutException;
 import org.consort.internal.Daemons;
 
 /**
- * Queries groups on a separate thread, with a timeout. So monitoring gets an answer even if a lock is never released,
- * and at most one thread hangs. Thread-safe.
+ * Queries groups on a separate thread, with a timeout. Monitoring therefore gets an answer even if a lock is never
+ * released, and at most one thread hangs. Thread-safe.
  */
 final class Watchdog implements AutoCloseable {
 
@@ -33,13 +33,13 @@ final class Watchdog implements AutoCloseable {
         thread.allowCoreThreadTimeOut(true);
     }
 
-    /** Returns the result of a query; empty if there is none within two seconds. */
+    /** Runs a query and returns its result, or empty if the query does not finish within two seconds. */
     <T> Optional<T> ask(Callable<T> question) {
         Future<T> answer;
         try {
             answer = thread.submit(question);
         } catch (RejectedExecutionException e) {
-            // Earlier queries have no result yet either.
+            // The queue is full of earlier queries that have not finished.
             return Optional.empty();
         }
         try {

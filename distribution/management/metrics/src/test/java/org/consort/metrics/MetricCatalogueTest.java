@@ -25,7 +25,10 @@ class MetricCatalogueTest {
 
     private static final String GROUP = "group=\"orders\"";
 
-    /** Only groups with a log on disk have these; only Aeron has the last. */
+    /**
+     * The metrics that the test's group does not have. The storage metrics exist only for groups with a log on disk,
+     * and the retransmission counter only for Aeron.
+     */
     private static final Set<String> ELSEWHERE = Set.of(
             "consort_storage_log_bytes", "consort_storage_waiting_bytes", "consort_transport_retransmissions_total");
 

@@ -35,12 +35,17 @@ class MonitoringFilesTest {
     private static final Path REFERENCE = Path.of("../../../docs/reference/metrics.md");
     private static final Pattern METRIC = Pattern.compile("\\b(?:consort|jvm|process)_[a-z_]+\\b");
 
-    /** The files also cover the gauges of the add-ons. */
+    /**
+     * Returns true if the add-ons are present. The test needs them, because the monitoring files also use their gauges.
+     */
     static boolean hasAddons() {
         return Files.exists(Path.of("../../addons/pom.xml"));
     }
 
-    /** {@link MetricCatalogueTest} checks that a scrape has these metrics. */
+    /**
+     * Returns the names of all existing metrics. {@link MetricCatalogueTest} checks that a scrape contains these
+     * metrics.
+     */
     private static Set<String> known() {
         Set<String> known = PrometheusMetrics.names();
         ServiceLoader.load(Extension.class)

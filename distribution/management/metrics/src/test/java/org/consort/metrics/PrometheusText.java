@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * Parses the text format of Prometheus, version 0.0.4, as strictly as its specification allows, and applies the rules
  * of {@code promtool check metrics}.
  *
- * @param types of all metrics, by name
- * @param samples values, by name and labels
+ * @param types the types of all metrics, by name
+ * @param samples the sample values, by name and labels
  */
 record PrometheusText(Map<String, String> types, Map<String, Double> samples) {
 
@@ -70,7 +70,7 @@ record PrometheusText(Map<String, String> types, Map<String, Double> samples) {
         assertFalse(name.matches(".*_(count|sum|bucket)$"), name + " looks like a part of a histogram");
     }
 
-    /** The value of the only sample of this metric with these labels. */
+    /** Returns the value of the first sample of the metric whose labels contain the given text. */
     double value(String name, String label) {
         return samples.entrySet().stream()
                 .filter(each ->

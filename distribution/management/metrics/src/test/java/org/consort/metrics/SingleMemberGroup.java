@@ -45,7 +45,7 @@ final class SingleMemberGroup implements AutoCloseable {
         watched.transports().put(idle, "idle");
     }
 
-    /** A transport that no group uses. */
+    /** Opens a transport that no group uses. */
     private static Transport open() {
         Settings anyPort = new Settings("transport idle", Map.of("port", "0"));
         return ServiceLoader.load(TransportFactory.class).iterator().next().open(anyPort);

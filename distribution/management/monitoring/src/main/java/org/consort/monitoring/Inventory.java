@@ -37,11 +37,11 @@ import org.consort.service.Services;
 import org.consort.spi.Blocking;
 
 /**
- * Lists what applications keep in a group, as values for JSON. {@code docs/openapi.yaml} describes the items.
- * Thread-safe.
+ * Lists the objects that applications keep in a group, as values that can be written as JSON. {@code docs/openapi.yaml}
+ * describes the items. Thread-safe.
  *
- * <p>Elections and locks are read linearizably, so a node that is cut off never names a former leader. All else is this
- * node's local state.
+ * <p>Elections and locks are read linearizably, so a node that is cut off never reports a former leader. All other
+ * lists are read from this node's local state.
  */
 public final class Inventory {
 
@@ -57,9 +57,9 @@ public final class Inventory {
     private final Predicate<String> isReadable;
 
     /**
-     * A part of a list, which is sorted by name.
+     * Selects one page of a list. Lists are sorted by name.
      *
-     * @param search text that the names must contain, in any case
+     * @param search text that the names must contain, ignoring case
      * @param offset how many matches to skip
      * @param limit the maximum number of items
      */
@@ -73,7 +73,9 @@ public final class Inventory {
         }
     }
 
-    /** Details can be expensive, so only the items of the page compute them. */
+    /**
+     * An item of a list. Its details can be expensive, so they are computed only if the item is on the requested page.
+     */
     private record Item(String name, Supplier<Map<String, Object>> details) {}
 
     private record LockedKeys(String table, KeyRange range) {
@@ -83,8 +85,8 @@ public final class Inventory {
     }
 
     /**
-     * Creates the lists for a client that may read these tables. Items from other tables are neither listed nor
-     * counted.
+     * Creates the lists for a client. The predicate selects the tables that the client may read. Items from other
+     * tables are neither listed nor counted.
      */
     public Inventory(Group group, Predicate<String> isReadable) {
         this.group = group;
@@ -95,14 +97,17 @@ public final class Inventory {
      * Returns the {@code items} of a page, and the {@code total} number of matches. May block for the group's
      * {@code read.timeout.ms}.
      *
-     * @throws IllegalArgumentException if there is no such list, or the group lacks the model that it needs
-     * @throws NotExecutedException if this node can't know the list at present
+     * @throws IllegalArgumentException if there is no such list, or the group lacks the model that the list needs
+     * @throws NotExecutedException if this node can't determine the list at present
      */
     public Map<String, Object> read(String list, Page page) {
         return page(items(list), page);
     }
 
-    /** Like {@link #read(String, Page)}, for another list. The function returns the fields of each item by its name. */
+    /**
+     * Like {@link #read(String, Page)}, but for a custom list. The function returns the fields of each item, keyed by
+     * the item's name.
+     */
     public static Map<String, Object> read(
             Group group, Function<Group, Map<String, Map<String, Object>>> list, Page page) {
         requireMember(group);
@@ -166,7 +171,7 @@ public final class Inventory {
                                 "waiters", members(each.getValue(), false))));
     }
 
-    /** The requests for each key or range of these tables, the oldest first. */
+    /** Returns the lock requests for each key or range of the selected tables, oldest request first. */
     private Stream<Map.Entry<LockedKeys, List<LockInfo>>> requests(Predicate<String> tables) {
         Map<LockedKeys, List<LockInfo>> requests = new LinkedHashMap<>();
         Map<String, Boolean> isListed = new HashMap<>();
@@ -196,7 +201,10 @@ public final class Inventory {
                         () -> Map.of("size", table.rows(), "bytes", table.bytes())));
     }
 
-    /** The keys of a queue begin with its name and NUL. This reads only the first row of each queue. */
+    /**
+     * Lists the queues. The keys of a queue's rows begin with the queue's name and a NUL byte, so finding the names
+     * requires reading only the first row of each queue.
+     */
     private Stream<Item> queues() {
         List<Item> queues = new ArrayList<>();
         try (DatabaseSnapshot snapshot = database().snapshot()) {
@@ -261,7 +269,10 @@ public final class Inventory {
                 .map(agreement -> new Item(agreement.name(), () -> agreement(agreement)));
     }
 
-    /** A map can be large, so only its size is listed. */
+    /**
+     * Returns the details of an agreement. If its value is a map, only the map's size is listed, because the map can be
+     * large.
+     */
     private static Map<String, Object> agreement(AgreementInfo info) {
         Map<String, Object> facts = new HashMap<>(Map.of("state", "empty", "detail", info.detail()));
         facts.put(
@@ -287,7 +298,10 @@ public final class Inventory {
         return table != null && table.revision() <= snapshot.revision() && isReadable.test(name);
     }
 
-    /** Waits for a read of the database. Throws {@link NotExecutedException} at once if the group is blocked. */
+    /**
+     * Runs a linearizable read of the database and waits for its result. Throws {@link NotExecutedException}
+     * immediately if the group is blocked.
+     */
     public static <T> T linearizable(Group group, Function<Database, CompletableFuture<T>> read) {
         if (group.state() == Group.State.BLOCKED) {
             throw new NotExecutedException(
@@ -301,7 +315,7 @@ public final class Inventory {
         return model(group, Database.class, "database");
     }
 
-    /** Outside the group, a model would seem to be empty. */
+    /** Fails if this node is not in the group, because its models would then appear to be empty. */
     private static void requireMember(Group group) {
         Group.State state = group.state();
         if (state == Group.State.JOINING || state == Group.State.LEFT) {
@@ -322,7 +336,7 @@ public final class Inventory {
         }
     }
 
-    /** The voters, followed by the other members. In memory, every member votes. */
+    /** Returns the voters, followed by the other members. In an in-memory group, every member is a voter. */
     public static List<Map<String, Object>> voters(Group.Status status) {
         List<VoterId> members = status.view().stream()
                 .flatMap(view -> view.members().stream())

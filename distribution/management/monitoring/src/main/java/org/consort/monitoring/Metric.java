@@ -8,15 +8,16 @@ import org.consort.Statistics;
 /**
  * A metric and the source of its values.
  *
- * @param kind of metric
- * @param name by the conventions of Prometheus, in base units; that of a counter without {@code _total}
- * @param key of the value in the statistics
- * @param scale factor from the unit of the statistics to the base unit
- * @param help description for the user
+ * @param kind the type of the metric
+ * @param name the name, which follows the Prometheus conventions and uses base units. The name of a counter omits
+ *     {@code _total}
+ * @param key the key of the value in the statistics
+ * @param scale the factor that converts the unit of the statistics to the base unit
+ * @param help the description for the user
  */
 public record Metric(Kind kind, String name, String key, double scale, String help) {
 
-    /** The types of Prometheus. */
+    /** The Prometheus metric types. */
     public enum Kind {
         GAUGE,
         COUNTER,
@@ -35,24 +36,27 @@ public record Metric(Kind kind, String name, String key, double scale, String he
         return new Metric(Kind.HISTOGRAM, name, key, 1, help);
     }
 
-    /** Returns this metric for a value in thousandths of the base unit. */
+    /** Returns a copy of this metric whose source value is in thousandths of the base unit, such as milliseconds. */
     Metric ofMillis() {
         return new Metric(kind, name, key, 1e-3, help);
     }
 
-    /** Whether a sample has this metric. */
+    /** Returns true if the sample contains this metric. */
     public boolean isIn(StatisticsSample sample) {
         return sample.values().has(kind == Kind.HISTOGRAM ? key + ".histogram" : key);
     }
 
-    /** The value in the base unit, or the sum of a histogram. 0 if the sample lacks it. */
+    /**
+     * Returns the value in the base unit, or the sum if this metric is a histogram. Returns 0 if the sample lacks this
+     * metric.
+     */
     public double value(StatisticsSample sample) {
         Statistics values = sample.values();
         return kind == Kind.HISTOGRAM ? values.number(key + ".sum.us", 0) * 1e-6 : values.number(key, 0) * scale;
     }
 
     /**
-     * The counts of a histogram, by their upper bounds in seconds. They are not cumulative.
+     * Returns the bucket counts of a histogram, keyed by upper bound in seconds. The counts are not cumulative.
      *
      * @throws java.util.NoSuchElementException if the sample has no such histogram
      */

@@ -11,13 +11,16 @@ import org.consort.Group;
 /** The metrics of groups and transports. */
 public final class MetricCatalogue {
 
-    /** Has the label {@code group}, and a series for each value of the label {@code state}. */
+    /**
+     * The state of this node in a group. The metric has the label {@code group}, and a series for each value of the
+     * label {@code state}.
+     */
     public static final Metric STATE =
             gauge("consort_group_state", "state", "1 for this node's current state, 0 for the other states.");
 
     /**
-     * Has the label {@code group}, and a series for each of the {@link #CONDITION_KINDS} in the label
-     * {@code condition}.
+     * The conditions that this node reports for a group. The metric has the label {@code group}, and a series for each
+     * of the {@link #CONDITION_KINDS} in the label {@code condition}.
      */
     public static final Metric CONDITION =
             gauge("consort_group_condition", "condition", "1 if this node reports the condition, 0 otherwise.");
@@ -27,7 +30,7 @@ public final class MetricCatalogue {
             .map(StatisticsSample::label)
             .toList();
 
-    /** These have the label {@code group}. */
+    /** The metrics of groups, which have the label {@code group}. */
     public static final List<Metric> OF_GROUPS = List.of(
             gauge(
                     "consort_group_view_number",
@@ -159,7 +162,7 @@ public final class MetricCatalogue {
                     "frames.forged",
                     "Frames and crash reports of protected groups that failed authentication."));
 
-    /** These have the label {@code transport}. */
+    /** The metrics of transports, which have the label {@code transport}. */
     public static final List<Metric> OF_TRANSPORTS = List.of(
             counter("consort_transport_received_frames", "frames.in", "Frames received."),
             counter("consort_transport_received_bytes", "bytes.in", "Bytes received."),

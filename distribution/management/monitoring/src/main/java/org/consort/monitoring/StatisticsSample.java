@@ -8,7 +8,7 @@ import org.consort.Statistics;
 /**
  * A sample of the statistics of a group or a transport, with some values derived from them.
  *
- * @param name of the group or transport
+ * @param name the name of the group or transport
  * @param values the statistics
  */
 public record StatisticsSample(String name, Statistics values) {
@@ -28,7 +28,8 @@ public record StatisticsSample(String name, Statistics values) {
                 .put("storage.fails", status.has(Group.Condition.Kind.DISK_FAILING) ? 1 : 0)
                 .put(key(status.state()), 1);
         status.conditions().forEach(condition -> all.put("condition." + label(condition.kind()), 1));
-        // A metric has the same name for all protocols. Values that are not numbers have no metric.
+        // Copy the protocol's statistics under a common prefix, so that a metric has the same name for all protocols.
+        // Non-numeric values have no metric.
         for (String name : statistics.names()) {
             if (name.startsWith(prefix)) {
                 all.put("protocol." + name.substring(prefix.length()), statistics.number(name, 0));
@@ -50,17 +51,20 @@ public record StatisticsSample(String name, Statistics values) {
         return "state." + state;
     }
 
-    /** 1 if the group has this one of the {@link MetricCatalogue#CONDITION_KINDS}, 0 otherwise. */
+    /**
+     * Returns 1 if the group has the given condition, which is one of the {@link MetricCatalogue#CONDITION_KINDS}, and
+     * 0 otherwise.
+     */
     public double condition(String kind) {
         return values.number("condition." + kind, 0);
     }
 
-    /** 1 if the group is in this state, 0 otherwise. */
+    /** Returns 1 if the group is in the given state, and 0 otherwise. */
     public double state(Group.State state) {
         return values.number(key(state), 0);
     }
 
-    /** A value for a label, or an empty string if the sample lacks it. */
+    /** Returns a statistic as text for use as a label value, or an empty string if the sample lacks the statistic. */
     public String text(String key) {
         return values.text(key, "");
     }

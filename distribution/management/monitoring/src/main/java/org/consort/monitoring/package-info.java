@@ -1,7 +1,7 @@
 /**
- * What a node reports, in a form that the container and the adapters for other frameworks share.
- * {@link org.consort.monitoring.MetricCatalogue} has the metrics, and {@link org.consort.monitoring.Inventory} the
- * lists of the console. Both use only the public API, on the caller's thread.
+ * The monitoring data of a node, in a form that the container and the adapters for other frameworks share.
+ * {@link org.consort.monitoring.MetricCatalogue} defines the metrics, and {@link org.consort.monitoring.Inventory}
+ * provides the lists that the console shows. Both use only the public API, on the caller's thread.
  */
 @Export
 @Version("0.1.0")

@@ -27,7 +27,7 @@ import org.consort.service.Services;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Uses the real objects, because the lists depend on how those store their data. */
+/** Tests the inventory with real distributed objects, because the lists depend on how the objects store their data. */
 class InventoryTest {
 
     @RegisterExtension

@@ -1,8 +1,7 @@
 package com.example.sequencer;
 
 /**
- * What the sequencer knows of another member: the last block that it has sent there, the last one that the member has
- * acknowledged, and the last one that the member knows to be stable.
+ * The sequencer's record of one other member: the last block sent to the member, the last block that the member has acknowledged, and the last block that was reported to the member as stable.
  */
 final class Follower {
 
@@ -33,13 +32,14 @@ final class Follower {
 
     void acknowledge(long number) {
         if (number <= acknowledged) {
-            // The same acknowledgement again: the member waits for something that was lost.
+            // A duplicate acknowledgement means that the member is waiting for a lost frame, so send the number of the
+            // last stable block again.
             told = 0;
         }
         acknowledged = Math.max(acknowledged, number);
     }
 
-    /** Sends everything again that was not acknowledged. */
+    /** Arranges to resend everything that the member has not acknowledged. */
     void resend() {
         sent = acknowledged;
         told = 0;

@@ -27,12 +27,12 @@ final class Sequencer extends AbstractProtocol {
     private static final int ACK = 3;
     private static final int STABLE = 4;
 
-    // At the sequencer. The windows of the members limit how many blocks wait for a number.
+    // State of the sequencer. The members' send windows limit how many blocks can be waiting for a number.
     private final ArrayDeque<BlockCopy> waiting = new ArrayDeque<>();
     private final Map<Integer, Long> lastSequenceByOrigin = new HashMap<>();
     private final Map<MemberId, Follower> followers = new TreeMap<>();
 
-    // At a follower.
+    // State of a follower: the number of the last block that it has acknowledged.
     private long acknowledged;
 
     Sequencer(MemberId self, ProtocolContext context, long windowBytes) {
@@ -88,7 +88,7 @@ final class Sequencer extends AbstractProtocol {
         return isSequencer() && followers.get(peer).acknowledged() < log().end();
     }
 
-    /** Tells monitoring and the console that this protocol has a leader. */
+    /** Adds the sequencer to the statistics, so that monitoring and the console show it as the leader. */
     @Override
     public Statistics statistics() {
         return Statistics.builder()
@@ -97,7 +97,7 @@ final class Sequencer extends AbstractProtocol {
                 .build();
     }
 
-    // The sequencer's part.
+    // Methods that run at the sequencer.
 
     private void receiveSubmit(MemberId from, ByteReader in) {
         BlockCopy block = BlockCopy.read(in);
@@ -120,7 +120,7 @@ final class Sequencer extends AbstractProtocol {
         followers.forEach(this::replicate);
     }
 
-    /** A block is stable when all members have it. This rule makes the end of a view safe. */
+    /** Marks the blocks that all members have as stable. Delivering only stable blocks makes view changes safe. */
     private void stabilize() {
         long all = log().end();
         for (Follower follower : followers.values()) {
@@ -146,7 +146,7 @@ final class Sequencer extends AbstractProtocol {
         }
     }
 
-    // A follower's part.
+    // Methods that run at a follower.
 
     private void follow() {
         sendOwnBlocks(block -> send(sequencer(), block.write(frame(SUBMIT))));
@@ -162,14 +162,14 @@ final class Sequencer extends AbstractProtocol {
         in.atEnd();
         in.check(stable <= log().end(), "a stable block that this member lacks");
         if (number <= log().end()) {
-            // Sent again, because an acknowledgement was lost.
+            // The sequencer has resent this block because an acknowledgement was lost, so acknowledge it again.
             acknowledged = 0;
         }
         log().markStable(stable);
         log().accept(number, block);
     }
 
-    // Both parts.
+    // Methods that both the sequencer and the followers use.
 
     /** Reads the rest of an ACK or STABLE frame. */
     private long readHeldNumber(ByteReader in) {

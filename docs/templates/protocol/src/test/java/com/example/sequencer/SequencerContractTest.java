@@ -14,7 +14,7 @@ class SequencerContractTest extends ProtocolContract {
         return new SequencerFactory();
     }
 
-    /** Windows of random sizes. */
+    /** Returns settings with a random window size. */
     @Override
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         return Map.of("window.bytes", String.valueOf(random.between(1, 1 << 20)));

@@ -25,7 +25,7 @@ class SequencerNodesTest {
         }
     }
 
-    /** The schedule of this seed, with some changes of the stack. */
+    /** Returns the random fault schedule for this seed, with three stack changes added. */
     private static Schedule schedule(long seed) {
         Schedule drawn = RandomSchedules.of(seed);
         SeededRandom random = new SeededRandom(seed + 2);

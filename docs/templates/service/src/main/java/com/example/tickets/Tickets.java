@@ -1,8 +1,8 @@
 package com.example.tickets;
 
-/** Gives each person a number. This is the interface that callers see; it knows nothing of groups. */
+/** Gives each person a ticket number. Callers use this interface, which does not depend on Consort. */
 public interface Tickets {
 
-    /** The next number, or the same one again for a person who has one. */
+    /** Returns the next ticket number, or the person's existing number if the person already has one. */
     int next(String who);
 }

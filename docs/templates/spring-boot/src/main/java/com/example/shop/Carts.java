@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.RestController;
 @RestController
 class Carts {
 
-    /** The next version of the application may add and remove components. */
+    /** A shopping cart. A later version of the application may add and remove record components. */
     record Cart(String owner, int items) {}
 
     private final Map<String, Cart> carts;

@@ -12,25 +12,24 @@ import org.consort.views.AbstractProtocol;
 import org.consort.views.BlockCopy;
 
 /**
- * A rotating token, after Totem (Amir et al. 1995). The holder numbers its own blocks and sends them to all members. A
- * member passes the token on only when it holds every numbered block, and records the end of its log in the token. The
- * blocks up to the lowest of these ends are stable.
+ * A rotating-token protocol, modelled on Totem (Amir et al. 1995). The token holder numbers its own blocks and sends them to all members. A member passes the token on only when it holds every numbered block, and it records the end of its log in the token. The blocks up to the lowest recorded end are stable.
  *
- * <p>The token stops after a rotation in which nothing happened, so an idle group sends no frames. A member that has
- * blocks then asks for the token.
+ * <p>The token stops after a rotation in which nothing happened, so an idle group sends no frames. A member that has blocks to send must then request the token.
  */
 final class TokenRing extends AbstractProtocol {
 
     private static final int DATA = 1;
     private static final int TOKEN = 2;
-    /** The sender has blocks, and the token may have stopped. */
+    /** A request for the token: the sender has blocks to send, and the token may have stopped rotating. */
     private static final int WANT = 3;
-    /** The sender may have missed frames. The receiver repeats its frames, and sends an ANSWER. */
+    /**
+     * A request for retransmission: the sender may have missed frames. The receiver resends its frames and replies with an ANSWER.
+     */
     private static final int PROBE = 4;
 
     private static final int ANSWER = 5;
 
-    /** A peer holds up delivery if it has not answered this many probes. */
+    /** The number of unanswered probes after which a peer is considered to be holding up delivery. */
     private static final int PROBE_LIMIT = 10;
 
     /** What this member has yet to send to a peer. */
@@ -43,10 +42,12 @@ final class TokenRing extends AbstractProtocol {
     }
 
     private final Map<MemberId, Peer> peers = new TreeMap<>();
-    /** Blocks by number. They come from different members, so they can arrive before their predecessors. */
+    /**
+     * Received blocks that are not yet in the log, by number. Blocks come from different members, so they can arrive out of order.
+     */
     private final TreeMap<Long, BlockCopy> early = new TreeMap<>();
 
-    // The token, as this member has last seen it.
+    // The contents of the token when this member last saw it.
     private long hop;
     private long end;
     private int quietHops;
@@ -123,7 +124,9 @@ final class TokenRing extends AbstractProtocol {
         peers.get(peer).unansweredProbes++;
     }
 
-    /** No member knows where the token is, so only a peer that ignores probes is blamed. */
+    /**
+     * Returns true if the peer has ignored too many probes. No member knows where the token is, so there is no other way to identify the peer that holds up delivery.
+     */
     @Override
     protected boolean isWaitingFor(MemberId peer) {
         return peers.get(peer).unansweredProbes >= PROBE_LIMIT;
@@ -152,7 +155,7 @@ final class TokenRing extends AbstractProtocol {
         in.check(from.equals(neighbour(-1)), "not the predecessor");
         in.check(itsQuietHops >= 0 && itsQuietHops < view().size(), "a token that has stopped");
         in.check(itsLogEnds[view().rankOf(self())] <= log().end(), "blocks that this member lacks");
-        // A token that was sent again has an old hop count.
+        // Ignore a retransmitted token, which has an old hop count.
         if (itsHop > hop) {
             hop = itsHop;
             end = itsEnd;
@@ -184,7 +187,7 @@ final class TokenRing extends AbstractProtocol {
         end = log().end();
         quietHops = isQuiet ? Math.min(quietHops + 1, view().size()) : 0;
         isWanted = false;
-        // A token that is not quiet makes a whole rotation, so there is no need to ask for it.
+        // After any activity, the token makes a full rotation and returns here, so this member need not request it.
         expectsToken = !isQuiet;
         if (quietHops < view().size() && !peers.isEmpty()) {
             hop++;
@@ -193,7 +196,7 @@ final class TokenRing extends AbstractProtocol {
         }
     }
 
-    /** A block is stable when all members have it. This rule makes the end of a view safe. */
+    /** Marks the blocks that all members have as stable. Delivering only stable blocks makes view changes safe. */
     private void stabilize() {
         log().markStable(Arrays.stream(logEnds).min().orElseThrow());
     }
@@ -229,7 +232,7 @@ final class TokenRing extends AbstractProtocol {
         return true;
     }
 
-    /** Arranges to send this member's unstable blocks again, and the token that it has last passed on. */
+    /** Arranges to resend this member's unstable blocks, and the token that this member last passed on. */
     private void repeatTo(MemberId peer) {
         peers.get(peer).sent = 0;
         owesToken = !holdsToken && hop > 0;

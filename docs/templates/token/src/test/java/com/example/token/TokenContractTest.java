@@ -15,13 +15,15 @@ class TokenContractTest extends ProtocolContract {
         return new TokenFactory();
     }
 
-    /** Consort's own build runs this test from another directory. A copy of this project can delete the method. */
+    /**
+     * Adjusts the path of the golden files, because Consort's own build runs this test from another directory. You can delete this method in your copy of the project.
+     */
     @Override
     protected Path goldenFolder() {
         return Path.of(System.getProperty("token.directory", "")).resolve(super.goldenFolder());
     }
 
-    /** Windows of random sizes. */
+    /** Returns settings with a random window size. */
     @Override
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         return Map.of("window.bytes", String.valueOf(random.between(1, 1 << 20)));

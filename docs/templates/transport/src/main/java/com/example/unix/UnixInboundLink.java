@@ -6,10 +6,14 @@ import org.consort.links.nio.AcceptedSocket;
 import org.consort.links.nio.SocketInboundLink;
 import org.consort.spi.Slab;
 
-/** Receives frames: each is a length of four bytes, and the content. Single control bytes go back. */
+/**
+ * The receiving end of a link. Each frame consists of a four-byte length and the content. This end sends only single control bytes in the opposite direction.
+ */
 final class UnixInboundLink extends SocketInboundLink {
 
-    /** A control byte, and also sent in place of a length. The other end acknowledges it by closing. */
+    /**
+     * Announces an orderly close. The receiver sends it as a control byte, and the sender sends it in place of a frame length. The other end acknowledges it by closing the connection.
+     */
     static final byte GOODBYE = -1;
 
     static final byte PROGRESS = 1;

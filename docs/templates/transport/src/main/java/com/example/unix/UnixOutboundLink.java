@@ -53,7 +53,8 @@ final class UnixOutboundLink extends SocketOutboundLink {
         queue.compact();
         if (busy && queue.position() < QUEUE_LIMIT_BYTES / 2) {
             busy = false;
-            channel.loop().execute(owner::writable); // Never from within a method of the link.
+            // The owner must never be called back from within a method of the link.
+            channel.loop().execute(owner::writable);
         }
     }
 

@@ -23,7 +23,7 @@ import org.consort.spi.transport.ChannelRequest;
 /** Listens on a Unix domain socket. The socket's path is this node's address. */
 final class UnixTransport extends SocketTransport<UnixChannel, SelectorEventLoop> {
 
-    /** The magics "UNXQ" and "UNXA", and wire version 1.0. */
+    /** The handshake format, with the magic numbers "UNXQ" and "UNXA" and wire version 1.0. */
     private static final HandshakeFraming FRAMING = new HandshakeFraming(0x51584e55, 0x41584e55, 1, 0);
 
     private final Path path;
@@ -44,7 +44,7 @@ final class UnixTransport extends SocketTransport<UnixChannel, SelectorEventLoop
 
     private static ServerSocketChannel bind(Path path) throws IOException {
         UnixDomainSocketAddress address = UnixDomainSocketAddress.of(path);
-        // A socket's file outlives its process. Replace it only if nobody listens there.
+        // A socket file outlives the process that created it. Replace the file only if no process is listening on it.
         if (Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path)) {
             try {
                 SocketChannel.open(address).close();

@@ -12,7 +12,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.ReentrantLock;
 
-/** One class for each thing that a machine may not do. */
+/**
+ * Planted violations of the purity rules: one nested class for each thing that a deterministic state machine must not
+ * do.
+ */
 public final class Impure {
 
     private Impure() {}
@@ -52,7 +55,7 @@ public final class Impure {
         }
     }
 
-    /** Keeps a thread. */
+    /** Stores a thread in a field. */
     public static final class KeepsThread {
         private final Thread mine = Thread.currentThread();
 
@@ -61,7 +64,7 @@ public final class Impure {
         }
     }
 
-    /** Asks which thread it runs on, and so answers differently on each. */
+    /** Reads the name of the current thread, so its result depends on the calling thread. */
     public static final class AsksThread {
         String name() {
             return Thread.currentThread().getName();
@@ -82,7 +85,7 @@ public final class Impure {
         }
     }
 
-    /** Locks. */
+    /** Uses a {@code ReentrantLock}. */
     public static final class Locks {
         private final ReentrantLock lock = new ReentrantLock();
 
@@ -105,21 +108,21 @@ public final class Impure {
         }
     }
 
-    /** Logs. */
+    /** Uses a logger. */
     public static final class Logs {
         String name() {
             return org.slf4j.LoggerFactory.getLogger("x").getName();
         }
     }
 
-    /** Prints. */
+    /** Prints to standard output. */
     public static final class Prints {
         void print() {
             System.out.println();
         }
     }
 
-    /** Keeps something on disk. */
+    /** Reads a file. */
     public static final class ReadsFile {
         byte[] read(Path path) throws IOException {
             return Files.readAllBytes(path);

@@ -3,7 +3,10 @@ package org.consort.architecture.planted;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
-/** What a machine may do: count, and let others run what waits. */
+/**
+ * A class that passes the purity rules: it only updates a counter, and runs its callbacks on an executor that the
+ * caller provides.
+ */
 public final class Pure {
 
     private long total;
@@ -13,7 +16,7 @@ public final class Pure {
         return CompletableFuture.completedFuture(total).thenApplyAsync(sum -> sum + 1, callbacks);
     }
 
-    /** Restores the interrupt flag for later code on this thread, which is not the machine's own. */
+    /** Restores the interrupt flag for code that runs later on this thread, which the state machine does not own. */
     public void interrupted() {
         Thread.currentThread().interrupt();
     }

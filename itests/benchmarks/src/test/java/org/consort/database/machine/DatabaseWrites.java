@@ -17,7 +17,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The cost of applying a database write at each member. The first touch of memory is not counted. */
+/**
+ * Benchmarks the cost of applying a database write at each member. The heap is pre-touched, so the first access to
+ * memory is not measured.
+ */
 @Fork(jvmArgs = {"-Xms2g", "-Xmx2g", "-XX:+AlwaysPreTouch"})
 @State(Scope.Thread)
 public class DatabaseWrites {
@@ -25,7 +28,7 @@ public class DatabaseWrites {
     private static final String TABLE = "bench";
     private static final int BYTES = 1024;
 
-    /** The size of the table. */
+    /** The number of rows in the table. */
     @Param({"4800", "100000"})
     private int rows;
 
@@ -61,7 +64,7 @@ public class DatabaseWrites {
         return machine.apply(new OrderedEntry(++index, self, true, request));
     }
 
-    /** A compare-and-put that succeeds, of one row after the other, far apart. */
+    /** Measures a successful compare-and-put. Successive calls write rows that are far apart. */
     @Benchmark
     public ByteBuffer compareAndPut() {
         row = (int) ((row + 7_919L) % rows);

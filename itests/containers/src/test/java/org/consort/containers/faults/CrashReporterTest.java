@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes on separate hosts end by {@code kill -9}. The last member needs a crash report to continue. */
+/** Kills member processes on separate hosts with {@code kill -9}. The last member needs a crash report to continue. */
 @Tag("full")
 class CrashReporterTest {
 
@@ -59,7 +59,8 @@ class CrashReporterTest {
     }
 
     /**
-     * A service manager starts the node again at once. The reporter must hold neither its port nor its data directory.
+     * A service manager restarts the node immediately, so the crash reporter must hold neither the node's port nor its
+     * data directory.
      */
     @Test
     void crash_reporter_that_cannot_reach_any_member_does_not_block_its_nodes_restart() throws Exception {

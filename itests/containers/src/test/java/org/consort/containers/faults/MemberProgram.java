@@ -27,14 +27,14 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 
 /**
- * A member of a group. It writes one row after the other, and prints a line for each that is acknowledged. It answers
- * each line on standard input with a line, and ends when its input does.
+ * A program that runs one member of a group. It writes rows one at a time, and prints a line for each acknowledged row.
+ * It answers each command on standard input with one line, and exits at the end of its input.
  */
 final class MemberProgram {
 
     static final String ACKNOWLEDGED = "acknowledged";
 
-    /** How many large rows there are, and the size of each. */
+    /** The number of large rows, and the size of each row. */
     static final int LARGE_ROWS = 320;
 
     static final int LARGE_ROW_BYTES = 32_000;
@@ -45,7 +45,7 @@ final class MemberProgram {
 
     private final Group group;
     private final Database database;
-    /** No other process writes rows that begin with this, not even a later one of this node. */
+    /** The prefix of this process's row keys. No other process uses it, not even a later process of the same node. */
     private final String writer;
 
     private final List<Closeable> files = new ArrayList<>();
@@ -124,7 +124,7 @@ final class MemberProgram {
         };
     }
 
-    /** For example {@code ACTIVE n1,n2}. */
+    /** Returns the state and the members, for example {@code ACTIVE n1,n2}. */
     private String state() {
         Group.State state = group.state();
         if (state == Group.State.JOINING) {
@@ -134,7 +134,7 @@ final class MemberProgram {
                 + group.view().members().stream().map(Member::name).sorted().collect(Collectors.joining(",", " ", ""));
     }
 
-    /** The keys of all rows that this member has. */
+    /** Returns the keys of all rows that this member has, separated by spaces. */
     private String rows() {
         if (!database.tables().containsKey(TABLE)) {
             return "";
@@ -146,7 +146,7 @@ final class MemberProgram {
         }
     }
 
-    /** Also those that become free in the meantime. */
+    /** Keeps opening files until told to stop, so that descriptors that become free are used up too. */
     private void useDescriptors() {
         while (usesDescriptors) {
             try {

@@ -24,10 +24,10 @@ import org.consort.processes.NodeProcess;
 import org.consort.processes.ProcessCluster;
 import org.consort.processes.Program;
 
-/** A group with one member on each host of a network. It remembers each row that was acknowledged to any member. */
+/** A group with one member on each host of a network. It records every row that was acknowledged to any member. */
 final class MultiHostGroup implements AutoCloseable {
 
-    /** Here the members' logs remain after the test. */
+    /** The folder for the members' logs, which is kept after the test. */
     private static final Path LOGS = Path.of("target", "faults");
 
     final HostNetwork network;
@@ -35,12 +35,12 @@ final class MultiHostGroup implements AutoCloseable {
 
     private final Function<String, List<String>> options;
     private final Map<Integer, NodeProcess> members = new ConcurrentSkipListMap<>();
-    /** The keys of the rows by their receipts. */
+    /** The keys of the acknowledged rows, by receipt. */
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
     private final Queue<String> contradictions = new ConcurrentLinkedQueue<>();
 
-    /** Makes the hosts, but starts no member. The function returns the JVM options for the member with a name. */
+    /** Creates the hosts, but starts no members. {@code options} returns the JVM options for a member's name. */
     MultiHostGroup(int hosts, Function<String, List<String>> options) throws IOException, InterruptedException {
         this.cluster = ProcessCluster.inNamespaces(hosts);
         this.network = cluster.network();
@@ -51,7 +51,10 @@ final class MultiHostGroup implements AutoCloseable {
         return Optional.ofNullable(members.get(host)).orElseThrow();
     }
 
-    /** Starts and kills members until there are those on the first hosts, and waits until they are one group. */
+    /**
+     * Starts and kills members so that only the first {@code size} hosts run a member, and waits until those members
+     * form one group.
+     */
     void resize(int size) throws Exception {
         for (int host = 1; host <= network.size(); host++) {
             if (host > size && members.containsKey(host)) {
@@ -63,7 +66,7 @@ final class MultiHostGroup implements AutoCloseable {
         awaitOneGroup();
     }
 
-    /** Starts a member on a host that has none. */
+    /** Starts a member on a host that is not running one. */
     void start(int host) throws IOException {
         List<String> flags = new ArrayList<>(options.apply(name(host)));
         flags.addAll(List.of(
@@ -82,7 +85,7 @@ final class MultiHostGroup implements AutoCloseable {
         members.put(host, cluster.start(host, member, this::recordRow));
     }
 
-    /** The log of all members that have run on this host. */
+    /** Returns the combined log output of all members that have run on this host. */
     static String log(int host) throws IOException {
         return Files.readString(LOGS.resolve(name(host) + ".log"));
     }
@@ -106,7 +109,7 @@ final class MultiHostGroup implements AutoCloseable {
         cluster.kill(members.remove(host));
     }
 
-    /** Cuts the host off and ends everything on it. */
+    /** Disconnects the host and kills all its processes. */
     void powerOff(int host) throws IOException, InterruptedException {
         network.powerOff(host);
         members.remove(host);
@@ -126,8 +129,8 @@ final class MultiHostGroup implements AutoCloseable {
     }
 
     /**
-     * Waits until the members whose processes run are one group that orders rows, and each of them has all rows that
-     * were ever acknowledged to any member.
+     * Waits until the running members form one group that accepts writes, and each member has all rows that were ever
+     * acknowledged to any member.
      */
     void awaitOneGroup() throws Exception {
         String active =
@@ -135,7 +138,7 @@ final class MultiHostGroup implements AutoCloseable {
         Await.until(
                 "all are " + active, () -> askAll("state").stream().allMatch(one -> one.equals(active)), this::states);
         for (NodeProcess member : members.values()) {
-            // The answer skips the rows that were acknowledged before it.
+            // Waiting for this answer discards the earlier output, so the next wait sees only newly acknowledged rows.
             member.ask("state");
             member.await(MemberProgram.ACKNOWLEDGED, Await.LONG);
         }

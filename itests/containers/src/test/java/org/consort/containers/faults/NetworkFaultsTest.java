@@ -22,13 +22,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Members on hosts of their own, whose network, power and processes fail while all of them write. Each test begins with
- * a whole group and ends with one, so the next test goes on with it. After a failure, the next test makes a new one.
+ * Tests members on separate hosts whose network, power and processes fail while all members write. Each test starts and
+ * ends with a complete group, so the next test reuses that group. After a test fails, the next test creates a new
+ * group.
  */
 @Tag("full")
 class NetworkFaultsTest {
 
-    /** What fails: a process by {@code kill -9}, or its machine. */
+    /** The kind of failure: a process is killed with {@code kill -9}, or its machine loses power. */
     enum Failure {
         PROCESS,
         MACHINE
@@ -38,8 +39,8 @@ class NetworkFaultsTest {
     private static Path data;
 
     /**
-     * Long enough for suspicions. TCP sends again 3 s after the cut, so the members reach each other soon after it
-     * ends.
+     * The duration of a network outage, long enough for members to be suspected. TCP retransmits 3 s after the outage
+     * begins, so the members reach each other soon after it ends.
      */
     private static final Duration CUT = Duration.ofMillis(2900);
 
@@ -171,7 +172,10 @@ class NetworkFaultsTest {
         group.awaitOneGroup();
     }
 
-    /** Each new link once carried a few heartbeats. So the oldest member kept coordinating, and was admitted again. */
+    /**
+     * Regression test: each new link used to carry a few heartbeats before it stalled, so the oldest member remained
+     * the coordinator and was admitted again.
+     */
     @Test
     void oldest_member_stays_excluded_while_its_large_packets_are_dropped() throws Exception {
         MultiHostGroup group = groupOf(3);
@@ -204,7 +208,7 @@ class NetworkFaultsTest {
         group.awaitOneGroup();
     }
 
-    /** Two of the members reach each other, and one of them can't pass on to the other what the third writes. */
+    /** Members 1 and 3 can exchange small packets, but neither can forward the large rows of member 2 to the other. */
     @Test
     void path_that_drops_only_large_packets_does_not_block_writes_at_the_third_member() throws Exception {
         MultiHostGroup group = groupOf(3);
@@ -252,7 +256,8 @@ class NetworkFaultsTest {
 
     @Test
     void a_joiner_on_a_slow_link_receives_the_state_once() throws Exception {
-        // The small rows of earlier tests would add to the state, and the more so the longer those took.
+        // Use a new group. The small rows of earlier tests would enlarge the state by an amount that depends on how
+        // long those tests took.
         remove();
         MultiHostGroup group = groupOf(3);
         group.kill(3);
@@ -272,7 +277,10 @@ class NetworkFaultsTest {
                 "sent to the joiner: " + sent + " bytes");
     }
 
-    /** The stages are measured by how much was sent to the node of the rows that it has missed. */
+    /**
+     * The parameter is the percentage of the missed rows that has been sent to the rejoining node when the seed is
+     * killed.
+     */
     @ParameterizedTest
     @ValueSource(ints = {2, 50, 100})
     void an_excluded_node_rejoins_although_the_first_seed_is_killed_meanwhile(int percent) throws Exception {
@@ -295,7 +303,7 @@ class NetworkFaultsTest {
 
     private static MultiHostGroup groupOf(int size) throws Exception {
         if (shared.isEmpty()) {
-            // With the files of an earlier group, the nodes would wait for its members.
+            // Use a new data folder. With the files of an earlier group, the nodes would wait for that group's members.
             Path folder = Files.createTempDirectory(data, "group");
             shared = Optional.of(new MultiHostGroup(4, name -> List.of("-Dconsort.data=" + folder.resolve(name))));
         }

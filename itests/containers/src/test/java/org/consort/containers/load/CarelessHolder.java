@@ -9,7 +9,10 @@ import org.consort.memory.Memory;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
-/** A bundle that takes what only one can have, through each kind of service, and gives nothing back. */
+/**
+ * A bundle that acquires exclusive resources (message receivers and a lock) through each kind of service, and never
+ * releases them.
+ */
 public final class CarelessHolder implements BundleActivator {
 
     @Override
@@ -23,7 +26,7 @@ public final class CarelessHolder implements BundleActivator {
         service(context, Database.class)
                 .lock(LockRequest.exclusive("stock", Key.of("lamps")))
                 .join();
-        // The host does not import this package.
+        // Also get a service whose package the host bundle does not import.
         service(context, Memory.class);
         System.out.println("the holder has started");
     }

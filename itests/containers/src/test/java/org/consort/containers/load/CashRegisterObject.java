@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.consort.service.Incremental;
 
-/** Its object: a plain one. */
+/** The implementation of the cash register service, as a plain Java object. */
 public final class CashRegisterObject implements CashRegister, Incremental {
 
     private final List<String> notes = new ArrayList<>();

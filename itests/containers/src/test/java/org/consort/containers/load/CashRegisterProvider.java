@@ -5,7 +5,7 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 
-/** A user's bundle that provides a replica of the service {@code notes}. */
+/** An application bundle that provides a replica of the service {@code notes}. */
 public final class CashRegisterProvider implements BundleActivator {
 
     @Override

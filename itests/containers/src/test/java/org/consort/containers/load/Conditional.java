@@ -4,7 +4,7 @@ import java.util.function.Consumer;
 import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
-/** A component that tells the test when it starts and stops. */
+/** A component that notifies the test when it starts and stops. */
 public final class Conditional implements BundleActivator {
 
     public void activate(BundleContext context) {

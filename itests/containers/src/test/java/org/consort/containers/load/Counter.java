@@ -19,7 +19,9 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 
-/** The first build of a model, with the shell commands {@code counter:increment} and {@code counter:value}. */
+/**
+ * The older version of the counter model, with the shell commands {@code counter:increment} and {@code counter:value}.
+ */
 public class Counter implements BundleActivator, ModelFactory, Model {
     private static final byte INCREMENT = 0;
 

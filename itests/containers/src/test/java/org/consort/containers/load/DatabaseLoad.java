@@ -20,9 +20,9 @@ import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 
 /**
- * A user's bundle: takes the database of the group {@code test} from the registry, as {@code @Reference(target =
- * "(consort.group=test)")} does, writes a row each time another is written, watches the table, and counts what
- * happened.
+ * An application bundle that puts load on the database. It looks up the database of the group {@code test} in the
+ * service registry, as {@code @Reference(target = "(consort.group=test)")} would. It writes a new row whenever a write
+ * completes, watches the table, and counts the outcomes and events.
  */
 public final class DatabaseLoad extends Load {
 
@@ -82,7 +82,7 @@ public final class DatabaseLoad extends Load {
         }
     }
 
-    /** Looks the service up once, and keeps it. */
+    /** Returns the database service, which is cached after the first successful lookup. */
     private Database find() {
         if (database == null) {
             try {
@@ -126,7 +126,7 @@ public final class DatabaseLoad extends Load {
         }
     }
 
-    /** Counts the events, and what comes in the wrong order or twice. */
+    /** Counts the watch events, including those that are out of order or duplicated. */
     private static final class RecordingListener implements WatchListener {
         private final AtomicLong observed = new AtomicLong();
         private final AtomicLong compacted = new AtomicLong();

@@ -14,8 +14,9 @@ import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
 
 /**
- * A user's bundle: takes the agreements of the group {@code test} from the registry, as {@code @Reference(target =
- * "(consort.group=test)")} does, and raises its own number in one that all members share, without a pause.
+ * An application bundle that puts load on equilibrium agreement. It looks up the agreements of the group {@code test}
+ * in the service registry, as {@code @Reference(target = "(consort.group=test)")} would. It continuously proposes a
+ * higher value for its own entry in an agreement that all members share.
  */
 public final class EquilibriumLoad extends Load {
 
@@ -50,7 +51,7 @@ public final class EquilibriumLoad extends Load {
                     proposed.incrementAndGet();
                 }
             } catch (ConsortException e) {
-                // It is not open yet, or the model is being updated.
+                // The agreement is not open yet, or the model is being updated.
                 waits.incrementAndGet();
                 levels.open();
                 LockSupport.parkNanos(10 * PAUSE_NANOS);
@@ -58,7 +59,7 @@ public final class EquilibriumLoad extends Load {
         }
     }
 
-    /** Looks the service up once, and keeps it. */
+    /** Returns true if the agreement is available. It is cached after the first successful lookup. */
     private boolean find() {
         Equilibrium found = levels == null ? service(Equilibrium.class, "") : null;
         if (found != null) {
@@ -69,7 +70,10 @@ public final class EquilibriumLoad extends Load {
         return levels != null;
     }
 
-    /** {@code freeze} commits the group to its value. */
+    /**
+     * Adds this bundle's counters to the report. The command {@code freeze} also freezes the agreement, which commits
+     * the group to its current value.
+     */
     @Override
     void report(String command, Map<String, String> all) {
         all.put("own", own);

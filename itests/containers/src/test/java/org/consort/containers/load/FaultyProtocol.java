@@ -18,8 +18,9 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 
 /**
- * Offers the ring as the protocol {@code faulty}. A file {@code stall} in the home stops the running instance of member
- * {@code a}; a file {@code throw} makes it throw.
+ * Registers the ring under the protocol name {@code faulty}. Creating the file {@code stall} in the home stalls the
+ * running protocol instance of member {@code a}. Creating the file {@code throw} makes that instance throw an
+ * exception.
  */
 public final class FaultyProtocol implements BundleActivator {
     @Override

@@ -38,10 +38,12 @@ public final class FrameworkProbe implements BundleActivator {
     public void stop(BundleContext bundles) {}
 
     /**
-     * A line for each bundle and each configuration. They come from the framework and Config Admin, not from Consort.
+     * Returns one line for each bundle and each configuration. The data comes from the framework and Config Admin, not
+     * from Consort.
      */
     public String inventory() throws IOException, InvalidSyntaxException {
-        // A container starts its deferred bundles when it first needs them. Inventories are comparable only with them.
+        // A container starts its deferred bundles when it first needs them. Start them now, so that inventories can be
+        // compared.
         for (ServiceReference<Runnable> deferred :
                 context.getServiceReferences(Runnable.class, "(consort.start=late)")) {
             context.getService(deferred).run();
@@ -63,7 +65,9 @@ public final class FrameworkProbe implements BundleActivator {
         return String.join("\n", lines);
     }
 
-    /** The view, the deployment in progress, and the last one that has ended, as lines of {@code KEY=VALUE}. */
+    /**
+     * Returns the view, the deployment in progress, and the last finished deployment, as lines of {@code KEY=VALUE}.
+     */
     public String position() {
         ServiceReference<Group> reference = context.getServiceReference(Group.class);
         Group group = reference == null ? null : context.getService(reference);

@@ -12,12 +12,12 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 
 /**
- * A user's bundle that puts load on its group. A test controls it through a service with the property {@code test},
- * using only types of the JDK.
+ * The base class of application bundles that put load on their group. A test controls the bundle through a service with
+ * the property {@code test}, using only JDK types.
  */
 public abstract class Load implements BundleActivator, Function<String, Map<String, String>> {
 
-    /** The unsuccessful outcomes, by kind. */
+    /** The number of unsuccessful outcomes of each kind. */
     final Map<String, Long> others = new ConcurrentHashMap<>();
 
     volatile boolean runs = true;
@@ -30,7 +30,7 @@ public abstract class Load implements BundleActivator, Function<String, Map<Stri
         this.name = name;
     }
 
-    /** Loops that end when {@link #runs} is false. Each gets a thread. */
+    /** Returns the loops that generate the load. Each runs on its own thread until {@link #runs} is false. */
     abstract List<Runnable> tasks();
 
     abstract void report(String command, Map<String, String> all);
@@ -69,7 +69,7 @@ public abstract class Load implements BundleActivator, Function<String, Map<Stri
         others.merge(what, 1L, Long::sum);
     }
 
-    /** A service of the group {@code test} that also matches these filters; null if there is none. */
+    /** Returns a service of the group {@code test} that also matches these filters, or null if there is none. */
     <T> T service(Class<T> type, String filters) {
         try {
             var found = context.getServiceReferences(type, "(&(consort.group=test)" + filters + ")");

@@ -8,7 +8,7 @@ import org.consort.control.ChangeExecution;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 
-/** All lines in the order of the log. */
+/** A handler that records all submitted lines in log order. */
 final class LogLines implements InlineHandler {
 
     private final List<String> lines = new ArrayList<>();
@@ -40,7 +40,7 @@ final class LogLines implements InlineHandler {
         return List.copyOf(lines);
     }
 
-    /** How often a state was restored. */
+    /** Returns how many times the state was restored from a snapshot. */
     synchronized int adopted() {
         return adopted;
     }

@@ -15,9 +15,10 @@ import org.consort.memory.RegionWatch;
 import org.consort.memory.Session;
 
 /**
- * A user's bundle: takes the shared memory of the group {@code test} from the registry, as {@code @Reference(target =
- * "(consort.group=test)")} does, adds to a number that all share, writes pairs that belong together with one session
- * from its start to its end, watches, and counts what happened.
+ * An application bundle that puts load on the shared memory. It looks up the memory of the group {@code test} in the
+ * service registry, as {@code @Reference(target = "(consort.group=test)")} would. Using one session for its whole
+ * lifetime, it increments a counter that all members share and writes pairs of values that must appear together. It
+ * also watches the counter and counts the outcomes.
  */
 public final class MemoryLoad extends Load {
 
@@ -61,7 +62,10 @@ public final class MemoryLoad extends Load {
         }
     }
 
-    /** One entry: the pair, and one more for all. */
+    /**
+     * Writes the pair and increments the shared counter, all in one log entry. Returns true if the entry was
+     * acknowledged.
+     */
     private boolean write(Region region, long number) {
         try {
             region.setLong(64, number);
@@ -74,7 +78,8 @@ public final class MemoryLoad extends Load {
             }
             note(reply);
         } catch (ConsortException e) {
-            // The region is not here yet, or the model is being updated: what was written waits in the session.
+            // The region does not exist here yet, or the model is being updated. The writes stay buffered in the
+            // session.
             kept.incrementAndGet();
             create();
         }
@@ -98,7 +103,10 @@ public final class MemoryLoad extends Load {
         }
     }
 
-    /** The pair is written by all, each with one entry: both parts are one member's, always. */
+    /**
+     * Counts a torn write if only one half of the pair is visible. Each member writes both halves in one log entry, so
+     * both must always come from the same member.
+     */
     private void checkPair(Region region) {
         try {
             long first = region.getLong(FAR);
@@ -111,7 +119,7 @@ public final class MemoryLoad extends Load {
         }
     }
 
-    /** Looks the service up once, and keeps it. */
+    /** Returns the memory service, which is cached after the first successful lookup. */
     private Memory find() {
         if (memory == null) {
             try {
@@ -147,7 +155,7 @@ public final class MemoryLoad extends Load {
         }
     }
 
-    /** Counts the events: each value is one more than that before. */
+    /** Counts the watch events, and checks that each value is one higher than the previous value. */
     private static final class RecordingListener implements RegionListener {
         private final AtomicLong observed = new AtomicLong();
         private final AtomicLong missed = new AtomicLong();

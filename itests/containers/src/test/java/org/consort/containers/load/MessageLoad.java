@@ -19,8 +19,9 @@ import org.consort.control.Control;
 import org.consort.control.Decision;
 
 /**
- * A user's bundle: submits lines to the group as fast as a few at a time allow, and records the outcome of each. It
- * holds the group and the model's API for as long as the group is the same.
+ * An application bundle that submits lines to the group as fast as a small window of pending requests allows, and
+ * records the outcome of each line. It reuses its references to the group and to the model's API until the group
+ * service is replaced.
  */
 public final class MessageLoad extends Load {
 
@@ -33,7 +34,7 @@ public final class MessageLoad extends Load {
     private final AtomicLong numbers = new AtomicLong();
     private volatile GroupHandle handle;
 
-    /** A group, and what is used of it. */
+    /** A group, with the control API and the handler that this bundle uses in it. */
     private record GroupHandle(Group group, Control control, LogLines lines) {}
 
     public MessageLoad() {
@@ -105,7 +106,9 @@ public final class MessageLoad extends Load {
         }
     }
 
-    /** {@code stack PROTOCOL TRANSPORT} changes the stack. */
+    /**
+     * Adds this bundle's counters to the report. The command {@code stack PROTOCOL TRANSPORT} also changes the stack.
+     */
     @Override
     void report(String command, Map<String, String> all) {
         GroupHandle now = handle;

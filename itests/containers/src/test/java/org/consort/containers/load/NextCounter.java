@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import org.consort.spi.ByteReader;
 import org.consort.spi.WireVersion;
 
-/** The second build of {@link Counter}. It adds {@code counter:negate}, which the first build would skip. */
+/**
+ * The newer version of {@link Counter}. It adds the operation {@code counter:negate}, which the older version would
+ * ignore.
+ */
 public final class NextCounter extends Counter {
     private static final byte NEGATE = 1;
 

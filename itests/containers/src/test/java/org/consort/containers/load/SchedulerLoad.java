@@ -20,8 +20,9 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 
 /**
- * A user's bundle: takes the scheduler of the group {@code test} from the registry, and watches the scheduler's table
- * for jobs that end a second time, or in another way than before. Its interface for tests uses types of the JDK alone.
+ * An application bundle that looks up the scheduler of the group {@code test} in the service registry. It watches the
+ * scheduler's table for jobs that end a second time, or whose result changes after they have ended. Tests control it
+ * using only JDK types.
  */
 public final class SchedulerLoad implements BundleActivator, WatchListener, Function<String, Map<String, String>> {
 
@@ -45,7 +46,8 @@ public final class SchedulerLoad implements BundleActivator, WatchListener, Func
     public void changed(long revision, List<RowEvent> events) {
         for (RowEvent event : events) {
             String id = event.key().toString();
-            // The member of a lost job may report later. That only adds to the reason; see AttemptResult.late.
+            // The member that ran a lost job may report a result later. That only appends text to the reason, so ignore
+            // it; see AttemptResult.late.
             String text = event.row().map(Row::text).orElse("state=forgotten").replaceFirst("; since then, .*", "");
             String before = ends.get(id);
             if (before != null && !before.equals(text)) {
@@ -62,8 +64,8 @@ public final class SchedulerLoad implements BundleActivator, WatchListener, Func
     }
 
     /**
-     * {@code watch} starts the watch; {@code jobs} gives the state of each job, how many attempts it took, and where
-     * the last one was; anything else gives what was seen.
+     * Executes a test command. {@code watch} starts the watch. {@code jobs} returns the state of each job, its number
+     * of attempts, and the member of its last attempt. Any other command returns what the watch has observed.
      */
     @Override
     public Map<String, String> apply(String command) {

@@ -15,10 +15,11 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceException;
 
 /**
- * A user's bundle: has two services replicated by their properties, one by each algorithm, takes their proxies from the
- * registry as {@code @Reference(target = "(service.imported=true)")} does, calls them all the time, and counts the
- * results. In a home of the name {@code home2} or with the header {@code Only-Calls}, it only calls. Its interface for
- * tests uses types of the JDK, and is a command of the shell, too.
+ * An application bundle that puts load on replicated services. It registers two services for replication through their
+ * service properties, one for each algorithm. It looks up their proxies in the service registry, as
+ * {@code @Reference(target = "(service.imported=true)")} would, calls them continuously, and counts the results. In a
+ * home named {@code home2}, or with the manifest header {@code Only-Calls}, it calls the services without providing
+ * replicas. Tests control it using only JDK types, or through a shell command.
  */
 public final class ServiceLoad extends Load {
 
@@ -99,7 +100,7 @@ public final class ServiceLoad extends Load {
         return service(CashRegister.class, "(service.imported=true)(consort.service=" + algorithm + ")");
     }
 
-    /** The command of the shell. */
+    /** Implements the shell command {@code test:account}. */
     public String account(String command) {
         return apply(command).toString();
     }

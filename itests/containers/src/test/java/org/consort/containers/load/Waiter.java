@@ -16,8 +16,8 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationListener;
 
 /**
- * A bundle that waits until the node has left the group: at every event of the group's service, and when it stops. From
- * the first such event on, it also blocks Config Admin's thread.
+ * A bundle that blocks until the node has left the group, both in every service event of the group and when the bundle
+ * stops. From the first such event on, it also blocks Config Admin's thread.
  */
 public final class Waiter implements BundleActivator, ServiceListener {
 

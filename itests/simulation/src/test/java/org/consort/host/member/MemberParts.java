@@ -2,7 +2,7 @@ package org.consort.host.member;
 
 import org.consort.host.admission.copies.RemainingCopies;
 
-/** Gives tests in other packages the parts that a member does not publish. */
+/** Gives tests in other packages access to the package-private parts of a member. */
 public final class MemberParts {
 
     private MemberParts() {}

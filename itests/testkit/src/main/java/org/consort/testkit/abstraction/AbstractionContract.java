@@ -149,7 +149,10 @@ public abstract class AbstractionContract {
         assertEquals(fresh(sponsor.state()), heard, "as if it were the first");
     }
 
-    /** The notifications that a first incarnation produces for the entries from 50 on. */
+    /**
+     * Returns the notifications that a first incarnation produces when it restores this state and then applies the
+     * entries from 50 on.
+     */
     private List<String> fresh(byte[] state) throws IOException {
         List<String> heard = new ArrayList<>();
         TestedModel model = new TestedModel(factory(), settings());
@@ -225,7 +228,8 @@ public abstract class AbstractionContract {
 
     @Test
     protected void machine_does_not_keep_borrowed_buffers() {
-        // Every slab was overwritten after its call: a machine that kept one shows it in its state, or was caught.
+        // Every slab is overwritten after the call that borrowed it. If the machine kept a slab, either its state is
+        // corrupted or the inspection fails.
         TestedModel model = modelWithEntries(8, ENTRIES);
         model.inspect();
         byte[] state = model.state();
@@ -265,8 +269,8 @@ public abstract class AbstractionContract {
     }
 
     /**
-     * True if restore refuses the bytes in the one way that the contract allows; any other exception or error is passed
-     * on.
+     * Returns true if {@code restore} rejects the bytes with an {@code IOException}, the only failure that the contract
+     * allows. Any other exception or error propagates.
      */
     private boolean refuses(byte[] bytes) {
         try {
@@ -285,7 +289,7 @@ public abstract class AbstractionContract {
         return feed(model(), log(seed).subList(0, entries), 0);
     }
 
-    /** Applies the entries of a log from this one on, and runs everything that they cause. */
+    /** Applies the log's entries from position {@code from} on, and runs all tasks and callbacks that they trigger. */
     static TestedModel feed(TestedModel model, List<ByteBuffer> log, int from) {
         model.machine().viewChanged(TestedModel.VIEW);
         for (int i = from; i < log.size(); i++) {

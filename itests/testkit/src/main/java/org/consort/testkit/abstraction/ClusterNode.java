@@ -13,7 +13,8 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 
 /**
- * A member of a {@link ModelCluster}. It follows the cluster's log. A test sets its fields to inject faults.
+ * A member of a {@link ModelCluster}. It applies the events of the cluster's log. A test sets its fields to inject
+ * faults.
  *
  * @param <M> the type of the state machine
  */
@@ -22,16 +23,16 @@ public class ClusterNode<M extends StateMachine> extends ModelNode<M> {
     /** While true, the node applies entries only when the test calls {@link #step} or {@link #catchUp}. */
     public boolean lags;
 
-    /** While true, the node's submissions are not executed because the group is busy. */
+    /** While true, the node's submissions fail as not executed, with the reason that the group is busy. */
     public boolean rejects;
 
     /** While true, the node's submissions wait for {@link #release}. */
     public boolean holds;
 
-    /** The number of log events that were applied here. */
+    /** The number of log events that this node has applied. */
     int applied;
 
-    /** The last view that was applied here. */
+    /** The last view that this node has applied. */
     View entered;
 
     private final ModelCluster<?> cluster;
@@ -72,7 +73,7 @@ public class ClusterNode<M extends StateMachine> extends ModelNode<M> {
         machine.apply(new OrderedEntry(cluster.nextIndex(), member, false, payload));
     }
 
-    /** Passes on the submissions that were held back. */
+    /** Sends the submissions that were held back to the cluster for ordering. */
     public void release() {
         held.forEach(cluster::enqueue);
         held.clear();
@@ -93,7 +94,7 @@ public class ClusterNode<M extends StateMachine> extends ModelNode<M> {
         }
     }
 
-    /** A copy of a borrowed payload. */
+    /** Returns a copy of a borrowed payload. */
     protected static ByteBuffer copy(ByteBuffer payload) {
         return ByteBuffer.allocate(payload.remaining()).put(payload.duplicate()).flip();
     }

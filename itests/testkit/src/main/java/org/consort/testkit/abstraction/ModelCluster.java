@@ -17,9 +17,9 @@ import org.consort.Receipt;
 import org.consort.View;
 
 /**
- * Members with one model that share a log, which a test advances by hand. There is no host, protocol or network. By
- * default, all members that do not lag apply an entry before the next one is ordered. A subclass creates the nodes, and
- * calls {@link #start} in its constructor. Not thread-safe.
+ * A test fixture in which several members run one model and share a log, which the test advances step by step. There is
+ * no host, protocol or network. By default, all members that do not lag apply an entry before the next one is ordered.
+ * A subclass creates the nodes, and calls {@link #start} in its constructor. Not thread-safe.
  *
  * @param <N> the type of the nodes
  */
@@ -43,7 +43,10 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         this(size, 0);
     }
 
-    /** The same for a group that is bootstrapped at this time, in milliseconds since 1970. */
+    /**
+     * Creates a cluster with this many members, for a group that was bootstrapped at the given time, in milliseconds
+     * since 1970.
+     */
     protected ModelCluster(int size, long bootstrapMillis) {
         timeline = bootstrapMillis << Short.SIZE | 1;
         List<Member> members = new ArrayList<>();
@@ -63,7 +66,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         nodes.forEach(ClusterNode::catchUp);
     }
 
-    /** The last view of the log. */
+    /** Returns the last view in the log. */
     public View view() {
         return view;
     }
@@ -73,7 +76,10 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         return index;
     }
 
-    /** Runs everything that is pending, except timers and the entries of nodes that lag. */
+    /**
+     * Runs pending tasks and orders pending submissions until none are left. Does not fire timers, and does not apply
+     * entries at nodes that lag.
+     */
     public void settle() {
         for (int turn = 0; turn < MAX_TURNS; turn++) {
             catchUp();
@@ -85,7 +91,9 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         throw new AssertionError("the cluster does not settle");
     }
 
-    /** Settles the cluster, and joins a future that must be complete then. */
+    /**
+     * Runs all pending work with {@code settle}, asserts that the future has then completed, and returns its result.
+     */
     public <T> T settled(CompletableFuture<T> future) {
         settle();
         if (!future.isDone()) {
@@ -94,7 +102,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         return future.join();
     }
 
-    /** Orders the oldest submission; false if there is none. */
+    /** Appends the oldest pending submission to the log. Returns false if no submission is pending. */
     public boolean orderNext() {
         Runnable next = submissions.poll();
         if (next != null) {
@@ -103,7 +111,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         return next != null;
     }
 
-    /** Fires all timers and settles the cluster, this many times. */
+    /** Fires all timers and then runs all pending work, repeating both steps the given number of times. */
     public void tick(int times) {
         for (int i = 0; i < times; i++) {
             nodes.forEach(ModelNode::fireTimers);
@@ -119,19 +127,22 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         changeView();
     }
 
-    /** Adds a member, with the state of the first one. */
+    /** Adds a member that starts with a copy of the oldest member's state. */
     public N join() {
         return join(prepare(0));
     }
 
-    /** Adds a node from {@link #prepare} to the view. */
+    /** Adds a node that {@link #prepare} has created to the view. */
     public N join(N node) {
         nodes.add(node);
         changeView();
         return node;
     }
 
-    /** Creates a node with the state of a sponsor. It is not in the view yet. */
+    /**
+     * Creates a node with a copy of the state of the node at index {@code sponsor}. The new node is not yet in the
+     * view.
+     */
     public N prepare(int sponsor) {
         N node = newNode(nextMember());
         transfer(nodes.get(sponsor), node);
@@ -141,7 +152,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
     /**
      * Replaces the model at a member, as an update of its bundle does.
      *
-     * @param register repeats the registrations of users at the new node
+     * @param register repeats at the new node the registrations that users had made at the old node
      */
     public void replace(int at, Consumer<N> register) {
         N old = nodes.get(at);
@@ -156,7 +167,10 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         old.takeRefused().forEach(next::submitUntilOrdered);
     }
 
-    /** Ends all processes. They return as new incarnations, with nothing but the log. */
+    /**
+     * Simulates a restart of all processes. Each member returns as a new incarnation, and rebuilds its state by
+     * replaying the log.
+     */
     public void restart() {
         submissions.clear();
         nodes.replaceAll(old -> {
@@ -176,7 +190,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         changeView();
     }
 
-    /** Fails unless the nodes that do not lag have the same state, as the function returns it. */
+    /** Asserts that all nodes that do not lag have the same state. The given function returns a node's state. */
     protected final void assertSameState(Function<N, byte[]> state) {
         List<N> current = nodes.stream().filter(node -> !node.lags).toList();
         byte[] first = current.isEmpty() ? new byte[0] : state.apply(current.get(0));
@@ -187,13 +201,13 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         }
     }
 
-    /** Schedules a submission. By default, {@link #orderNext} runs it. */
+    /** Schedules a submission for ordering. By default, it is queued until {@link #orderNext} runs it. */
     protected void enqueue(Runnable submission) {
         submissions.add(submission);
     }
 
     /**
-     * Called when the log has grown to this number of events. By default, the nodes that do not lag apply the new one
+     * Called when the log has grown to this number of events. By default, the nodes that do not lag apply the new event
      * at once.
      */
     protected void appended(int events) {
@@ -212,7 +226,7 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
         });
     }
 
-    /** Appends a view of the present nodes to the log. */
+    /** Appends a view that consists of the current nodes to the log. */
     protected void changeView() {
         index++;
         view = view(nodes.stream().map(node -> node.member).toList());

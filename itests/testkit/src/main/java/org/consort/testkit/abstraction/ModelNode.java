@@ -36,7 +36,7 @@ public class ModelNode<M extends StateMachine> extends RecordingContext {
         this.machine = type.cast(this.model.machine(this));
     }
 
-    /** Fires the timers that are set, whatever their delay. */
+    /** Fires all pending timers regardless of their delay, and resubmits the entries that were not executed. */
     public void fireTimers() {
         takeAlarms().forEach(machine::alarm);
         takeRefused().forEach(this::submitUntilOrdered);
@@ -48,12 +48,12 @@ public class ModelNode<M extends StateMachine> extends RecordingContext {
         machine.stop();
     }
 
-    /** The bytes of a snapshot of the present state. */
+    /** Takes a snapshot of the current state and returns its bytes. */
     public byte[] save() {
         return save(machine.snapshot());
     }
 
-    /** The bytes of a snapshot, which is then closed. */
+    /** Returns the bytes of the given snapshot, and closes the snapshot. */
     public byte[] save(Snapshot taken) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (Snapshot snapshot = taken) {
@@ -67,7 +67,7 @@ public class ModelNode<M extends StateMachine> extends RecordingContext {
     /**
      * Restores a snapshot.
      *
-     * @throws UncheckedIOException if it is invalid
+     * @throws UncheckedIOException if the snapshot is invalid
      */
     public void restore(byte[] state) {
         try {

@@ -49,7 +49,7 @@ public class RecordingContext implements StateMachineContext {
     }
 
     /**
-     * Ends the machine's incarnation. From then on, the context rejects submissions and drops tasks as the host's
+     * Ends the machine's incarnation. From then on, the context rejects submissions and drops tasks, as the host's
      * context does.
      */
     public void end() {
@@ -71,7 +71,8 @@ public class RecordingContext implements StateMachineContext {
     }
 
     /**
-     * Runs queued tasks until none is left: first those for the group's thread, then those for workers, then callbacks.
+     * Runs queued tasks until none is left. Tasks for the group's thread run first, then tasks for worker threads, then
+     * callbacks.
      */
     public void settle() {
         while (isBusy()) {
@@ -100,7 +101,7 @@ public class RecordingContext implements StateMachineContext {
         return callbacks;
     }
 
-    /** The timers that were set since the last call. */
+    /** Returns and removes the tokens of the timers that were set since the last call. */
     public List<Long> takeAlarms() {
         List<Long> taken = List.copyOf(alarms);
         alarms.clear();
@@ -112,12 +113,15 @@ public class RecordingContext implements StateMachineContext {
         return List.copyOf(ejected);
     }
 
-    /** The conditions that are raised now, sorted by their keys. Empty after {@link #end}. */
+    /** Returns the conditions that are currently raised, sorted by key. The map is empty after {@link #end}. */
     public Map<String, Group.Condition> conditions() {
         return new TreeMap<>(conditions);
     }
 
-    /** The cause that the host would have logged with the current condition of this key, if there is one. */
+    /**
+     * Returns the cause that the host would have logged with the condition that is currently raised under this key, if
+     * there is a cause.
+     */
     public Optional<Throwable> causeOf(String key) {
         return Optional.ofNullable(causes.get(key));
     }
@@ -179,9 +183,9 @@ public class RecordingContext implements StateMachineContext {
     }
 
     /**
-     * Receives a submission. By default, it is never ordered.
+     * Called for each submission, so that a subclass can order it. By default, the submission is never ordered.
      *
-     * @param payload borrowed for the call
+     * @param payload the payload, which is valid only during the call
      * @param outcome the future to complete when the submission is ordered
      */
     protected void order(ByteBuffer payload, CompletableFuture<Outcome<ByteBuffer>> outcome) {}
@@ -244,14 +248,17 @@ public class RecordingContext implements StateMachineContext {
         });
     }
 
-    /** Returns and forgets the entries of {@link #submitUntilOrdered} that have to be submitted again. */
+    /**
+     * Returns and removes the payloads passed to {@link #submitUntilOrdered} that were not executed and must be
+     * submitted again.
+     */
     public List<ByteBuffer> takeRefused() {
         List<ByteBuffer> taken = List.copyOf(refused);
         refused.clear();
         return taken;
     }
 
-    /** Advances both clocks, which start at 0 and otherwise stand still. */
+    /** Advances the monotonic clock and the wall clock. Both start at 0, and advance only through this method. */
     public void advanceClocks(Duration time) {
         nanos += time.toNanos();
     }

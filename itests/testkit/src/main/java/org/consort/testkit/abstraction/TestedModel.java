@@ -21,7 +21,10 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.consort.testkit.sim.SlabLedger;
 
-/** One model under test and the machine of its current incarnation. The test calls it instead of a host. */
+/**
+ * Holds a model under test and the state machine of its current incarnation. A test drives the model through this class
+ * instead of through a host.
+ */
 final class TestedModel {
 
     static final View VIEW = view(1, 1, 2);
@@ -49,7 +52,8 @@ final class TestedModel {
     }
 
     /**
-     * The oldest member of the view in the first incarnation; in each later one, another member, which is in no view.
+     * Returns this member's identity. In the first incarnation, it is the oldest member of the view. Each later
+     * incarnation has a new identity, which is not in that view.
      */
     private MemberId self() {
         return new MemberId(VIEW.oldest().name(), Math.max(1, incarnations));
@@ -83,7 +87,10 @@ final class TestedModel {
                         List.of(new Member(0, self(), Map.of(), Map.of()))));
     }
 
-    /** Ends the incarnation as the host does. What it left in progress can still complete. */
+    /**
+     * Ends the incarnation as the host does, and returns its context, with which the test can still complete the
+     * incarnation's pending work.
+     */
     RecordingContext end() {
         RecordingContext context = context();
         context.end();
@@ -107,7 +114,9 @@ final class TestedModel {
         return incarnation.orElseThrow().context();
     }
 
-    /** Applies an entry that another member submitted, whose bytes are overwritten as soon as the call returns. */
+    /**
+     * Applies an entry that another member submitted. The entry's bytes are overwritten as soon as the call returns.
+     */
     void apply(long index, int ordinal, ByteBuffer payload) {
         Slab slab = slabs.make(payload.remaining() + 7);
         slab.bytes().put(3, payload, payload.position(), payload.remaining());

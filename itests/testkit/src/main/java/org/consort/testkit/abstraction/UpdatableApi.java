@@ -5,7 +5,8 @@ import org.consort.Outcome;
 import org.consort.host.kernel.models.ModelProxy;
 
 /**
- * The object that users hold of a model, for tests of bundle updates without a group. It uses the host's own proxy.
+ * The API object of a model as users hold it, for testing bundle updates without a group. It is implemented by the same
+ * proxy that the host uses.
  *
  * @param <T> the API interface
  */
@@ -22,7 +23,8 @@ public final class UpdatableApi<T> {
     }
 
     /**
-     * Returns an API that answers with these results, by method name, and rejects all other calls with {@code BUSY}.
+     * Returns an API object whose model is detached. It returns the given results, by method name, and rejects all
+     * other calls with {@code BUSY}.
      */
     public static <T> T detached(Class<T> type, Map<String, Object> results) {
         UpdatableApi<T> api = new UpdatableApi<>(type, new Object());
@@ -30,15 +32,15 @@ public final class UpdatableApi<T> {
         return api.get();
     }
 
-    /** Returns the object that users hold. It is the same across updates. */
+    /** Returns the API object that users hold. The object stays the same across updates. */
     public T get() {
         return type.cast(proxy.proxy());
     }
 
     /**
-     * Removes the current version.
+     * Detaches the current version of the model.
      *
-     * @param results what {@link org.consort.spi.model.Model#detach} returned
+     * @param results the map that {@link org.consort.spi.model.Model#detach} returned
      */
     public void detach(Map<String, Object> results) {
         proxy.leave(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the model is being updated"), results);

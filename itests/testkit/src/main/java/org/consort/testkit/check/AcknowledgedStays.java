@@ -25,8 +25,8 @@ public final class AcknowledgedStays implements Property {
                     && s.outcome() instanceof Outcome.Done<?> a) {
                 acknowledged.put(a.receipt().index(), s);
             } else if (event instanceof Event.Began began) {
-                // The first view of an incarnation comes after everything that was acknowledged before the processes of
-                // that incarnation started.
+                // The first view of an incarnation must have a higher index than every submission that was acknowledged
+                // before that incarnation started.
                 Optional<String> lost = lost(began.view(), began, history, acknowledged);
                 if (lost.isPresent()) {
                     return lost;
@@ -51,12 +51,15 @@ public final class AcknowledgedStays implements Property {
         return !apart && of.map(View::number).orElse(0L) < view.number();
     }
 
-    /** Two timelines of which one was forced: the one that does not prevail continues only until it meets the other. */
+    /**
+     * Returns true if the timelines differ and at least one of them was forced. The timeline that does not prevail
+     * exists only until its members meet the other side.
+     */
     private static boolean areApartByForce(long timeline, long other) {
         return timeline != other && Timelines.forces(timeline) + Timelines.forces(other) > 0;
     }
 
-    /** The view that the origin was in when it learned the outcome. */
+    /** Returns the view that the submitting member was in when it received the outcome. */
     private static Optional<View> viewAt(Event.Settled settled, History history) {
         Optional<View> view = Optional.empty();
         for (Event event : history.events()) {

@@ -14,12 +14,12 @@ import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
  * Checks that no acknowledged submission is lost if only a minority of a view dies before the next view. Every member
- * must have the submission in its state at the end of the run, whichever timeline it is on and however it got its
+ * must have the submission in its state at the end of the run, whichever timeline it is on and however it obtained its
  * state. In a durable group, any number of members may die.
  *
- * <p>A group can't weaken this guarantee by shrinking. For this check, a view replaces the previous one only if the
- * members that stay outnumber the live members that it excludes. There is no guarantee if an operator lets two sides
- * continue, by force or with the policy {@code last-survivor}.
+ * <p>A group cannot weaken this guarantee by shrinking: for this check, a new view replaces the previous view only if
+ * the members that stay outnumber the live members that it excludes. There is no guarantee if an operator lets two
+ * sides continue, by force or with the policy {@code last-survivor}.
  */
 public final class AcknowledgedSurvives implements Property {
 
@@ -62,7 +62,7 @@ public final class AcknowledgedSurvives implements Property {
         return !deaths.areMinority();
     }
 
-    /** The view that the guarantee refers to, and the members that have died or left. */
+    /** Tracks the view that the guarantee refers to, and the members that have died or left. */
     private static final class Deaths {
         private final Set<ViewId> views = new HashSet<>();
         private final Set<MemberId> known = new HashSet<>();
@@ -78,7 +78,8 @@ public final class AcknowledgedSurvives implements Property {
                 enter(installed.view());
             } else if (event instanceof Event.Leaving
                     || event instanceof Event.Ended ended && ended.how() != Event.How.EXCLUDED) {
-                // The state that the node has retained from earlier incarnations dies, too.
+                // Mark all incarnations of this node as dead, because the state that it retained from earlier
+                // incarnations is lost too.
                 known.stream().filter(id -> id.name().equals(event.at().name())).forEach(dead::add);
             } else {
                 return;
@@ -98,7 +99,10 @@ public final class AcknowledgedSurvives implements Property {
             }
         }
 
-        /** Compares by name, since a node may have joined again in between. */
+        /**
+         * Returns true if the next view replaces the last view as the view that the guarantee refers to. Members are
+         * compared by name, because a node may have rejoined as a new incarnation.
+         */
         private boolean replaces(View next, View last) {
             long stay = last.members().stream()
                     .filter(member -> next.member(member.name()).isPresent())
@@ -117,8 +121,8 @@ public final class AcknowledgedSurvives implements Property {
     }
 
     /**
-     * The submissions in the state of each process. A digest names one sequence of submissions, whichever process has
-     * applied them.
+     * Tracks which submissions the state of each process contains. A digest identifies one sequence of submissions,
+     * regardless of which process applied them.
      */
     private static final class States {
         private record Step(long before, SubmissionTag tag) {}

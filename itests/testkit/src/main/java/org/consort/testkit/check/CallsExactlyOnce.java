@@ -20,7 +20,7 @@ public final class CallsExactlyOnce {
     /**
      * The result that a caller received.
      *
-     * @param lineage identifies the bootstrapping of the service
+     * @param lineage identifies one life of the service's state; it changes when the service is bootstrapped again
      * @param place the position in the list, starting at 1
      * @param as the list element: the call's ID, then {@code @} and a value that only the executing object knew
      */
@@ -89,19 +89,19 @@ public final class CallsExactlyOnce {
         all.add(new Seen(who, lineage, List.copyOf(list), 0, false));
     }
 
-    /** How many calls were acknowledged. */
+    /** Returns the number of acknowledged calls. */
     public long size() {
         return calls.values().stream()
                 .filter(call -> call.status == Status.ACKNOWLEDGED)
                 .count();
     }
 
-    /** How many lists were read. */
+    /** Returns the number of recorded reads and local copies. */
     public int reads() {
         return all.size();
     }
 
-    /** How often the service was bootstrapped, as far as the reads show. */
+    /** Returns how many times the service was bootstrapped, as far as the reads show. */
     public int lineages() {
         return longest().size();
     }

@@ -16,12 +16,12 @@ public sealed interface Event {
     /**
      * The process adopted a state, as a bootstrap node or by state transfer.
      *
-     * @param lastIndex index of the last entry that the state contains
-     * @param state digest of the state
+     * @param lastIndex the index of the last entry that the state contains
+     * @param state the digest of the state
      */
     record Adopted(MemberId at, long lastIndex, long state) implements Event {}
 
-    /** The process started in this view, which its state already contains. */
+    /** The process started in this view. The state that it adopted already includes the view. */
     record Began(MemberId at, View view) implements Event {}
 
     /**
@@ -37,16 +37,16 @@ public sealed interface Event {
     /** The process installed a view. */
     record Installed(MemberId at, View view, long state) implements Event {}
 
-    /** The process was asked to leave the group, and needs no quorum from here on. */
+    /** The process was asked to leave the group. From this event on, it no longer counts towards the quorum. */
     record Leaving(MemberId at) implements Event {}
 
-    /** The process stopped taking part in the group. It can return by adopting a state. */
+    /** The process stopped taking part in the group. It can take part again after adopting a state. */
     record Stopped(MemberId at) implements Event {}
 
     /** The process stopped permanently. */
     record Ended(MemberId at, How how) implements Event {}
 
-    /** The application got the outcome of a submission. */
+    /** The application received the outcome of a submission. */
     record Settled(MemberId at, SubmissionTag tag, Outcome<?> outcome) implements Event {}
 
     /** The process requested a linearizable read. */
@@ -55,7 +55,7 @@ public sealed interface Event {
     /**
      * A linearizable read was granted.
      *
-     * @param index the last index that the process has, according to the answer
+     * @param index the log index up to which, according to the grant, the process has all entries
      */
     record Read(MemberId at, long token, long index) implements Event {}
 
@@ -63,7 +63,7 @@ public sealed interface Event {
     record ReadRejected(MemberId at, long token) implements Event {}
 
     /**
-     * The state of a process when all faults had ended and the group had had time to recover.
+     * The state of a process at the end of a run, after all faults have ended and the group has had time to recover.
      *
      * @param how a human-readable description
      */
@@ -75,17 +75,17 @@ public sealed interface Event {
         SETTLED,
         /** The policy does not allow the remaining members to continue, or no member is left. */
         BLOCKED,
-        /** The process has neither settled nor blocked for a valid reason. */
+        /** The process has not settled, and has no valid reason to be blocked. */
         UNSETTLED
     }
 
     /** How a process ends. */
     enum How {
-        /** It died. */
+        /** The process crashed. */
         CRASHED,
-        /** It learned that it is no longer a member. */
+        /** The process learned that it was excluded from the group. */
         EXCLUDED,
-        /** It left at its own request. */
+        /** The process left the group at its own request. */
         LEFT
     }
 }

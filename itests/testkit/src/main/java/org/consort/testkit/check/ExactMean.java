@@ -7,8 +7,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that an average ends as exactly the mean of the last proposals of the view's members, each counted once. A
- * proposal is ignored if it differs from the previous one by no more than the agreement's ε. Not thread-safe.
+ * Checks that an agreement on an average converges to exactly the mean of the last proposals of the view's members,
+ * with each member counted once. A proposal is ignored if it differs from the previous proposal by no more than the
+ * agreement's ε. Not thread-safe.
  */
 public final class ExactMean {
 

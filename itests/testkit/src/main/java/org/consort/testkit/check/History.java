@@ -14,13 +14,14 @@ import org.consort.MemberId;
 public final class History {
 
     /**
-     * What the run allows.
+     * The assumptions of a run, which determine what the checkers allow.
      *
-     * @param consecutive true if every entry of the log was recorded, so that indexes have no gap; false if the log has
-     *     entries that the recorder does not see
-     * @param divergent true if two timelines may continue side by side: last-survivor policy under a partition
+     * @param consecutive true if every entry of the log was recorded, so that indexes have no gaps; false if the log
+     *     has entries that the recorder does not see
+     * @param divergent true if two timelines may continue side by side, as with the policy {@code last-survivor} during
+     *     a partition
      * @param durable true if the group keeps its log on disk
-     * @param everyMemberVotes true if each member of a view has a vote on the next one; false if the protocol chooses
+     * @param everyMemberVotes true if each member of a view has a vote on the next view; false if the protocol chooses
      *     the voters
      */
     public record Rules(boolean consecutive, boolean divergent, boolean durable, boolean everyMemberVotes) {
@@ -39,19 +40,20 @@ public final class History {
     private int stepFrom;
     private int newTimelineAt = -1;
 
-    /** An empty history. */
+    /** Creates an empty history. */
     public History(Rules rules) {
         this.rules = rules;
     }
 
-    /** What the run allows. */
+    /** Returns the assumptions under which this history is checked. */
     public Rules rules() {
         return rules;
     }
 
     /**
-     * True if two timelines may differ: the rules allow it, or the group continued from the remaining copies of its
-     * state, which {@link RemainingCopiesContinue} checks.
+     * Returns true if processes may have delivered different logs. That is the case if the rules allow it, or if the
+     * group started a new timeline from the remaining copies of its state, which {@link RemainingCopiesContinue}
+     * checks.
      */
     public boolean isDivergent() {
         return rules.divergent() || timelines.size() > 1;
@@ -74,10 +76,11 @@ public final class History {
     }
 
     /**
-     * Returns the history up to the point at which the group continued on a new timeline, or empty if it never did. In
-     * that part, processes must not diverge unless the rules allow it. The first member to continue delivers the
-     * entries that it had accepted. These deliveries belong to the new timeline, and no event of another process comes
-     * between them.
+     * Returns the history up to the point at which the group continued on a new timeline. In that part, processes must
+     * not diverge. Returns empty if there is no new timeline, or if the rules allow divergence.
+     *
+     * <p>The first member to continue begins by delivering the entries that it had accepted. These deliveries belong to
+     * the new timeline. They can be recognized because no event of another process occurs between them.
      */
     Optional<History> beforeNewTimeline() {
         if (newTimelineAt < 0 || rules.divergent()) {
@@ -112,7 +115,7 @@ public final class History {
         return alive;
     }
 
-    /** The deliveries of each process, split at its views. */
+    /** Returns the deliveries of each process, split into one segment per view. */
     public List<ViewSegment> segments() {
         if (cutFrom != events.size()) {
             segments = cut();
@@ -121,7 +124,7 @@ public final class History {
         return segments;
     }
 
-    /** The segments by process, each in order. */
+    /** Returns the segments grouped by process, with the segments of each process in order. */
     public Map<MemberId, List<ViewSegment>> segmentsByProcess() {
         Map<MemberId, List<ViewSegment>> map = new LinkedHashMap<>();
         segments()

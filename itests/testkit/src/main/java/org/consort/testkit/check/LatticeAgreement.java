@@ -37,12 +37,15 @@ public final class LatticeAgreement {
         learned.add(Map.copyOf(value));
     }
 
-    /** How many different values were learned. */
+    /** Returns the number of distinct values that were learned. */
     public int size() {
         return learned.size();
     }
 
-    /** Whether one value contains the other. */
+    /**
+     * Returns true if {@code all} contains {@code part}: it has every name of {@code part}, with an equal or greater
+     * number.
+     */
     public static boolean contains(Map<String, Long> all, Map<String, Long> part) {
         return part.entrySet().stream()
                 .allMatch(each -> all.getOrDefault(each.getKey(), Long.MIN_VALUE) >= each.getValue());
@@ -55,7 +58,8 @@ public final class LatticeAgreement {
 
     /** Returns a description of the first violation, or empty if there is none. */
     public Optional<String> violation() {
-        // If a value contains another, it has more names, or the same with greater numbers: so neighbours suffice.
+        // A value that contains another value has more names, or the same names with greater numbers. After sorting in
+        // that order, it is enough to compare neighbours.
         List<Map<String, Long>> chain = new ArrayList<>(learned);
         chain.sort(SMALLER_FIRST);
         for (int i = 1; i < chain.size(); i++) {

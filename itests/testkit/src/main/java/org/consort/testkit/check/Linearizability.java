@@ -60,7 +60,7 @@ public final class Linearizability implements Property {
         return Optional.empty();
     }
 
-    /** The last index that the process has with this event; 0 if it says nothing about that. */
+    /** Returns the last log index that this event shows the process to have reached, or 0 if the event shows none. */
     private static long indexOf(Event event) {
         if (event instanceof Event.Delivered d) {
             return d.tag().level() == Delivery.ATOMIC ? d.index() + d.entries() - 1 : 0;

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * Checks fencing: only the current holder of an exclusive lock writes to what the lock protects, however long a
+ * Checks fencing: only the current holder of an exclusive lock can write to the protected resource, however long a
  * previous holder was paused. No write may follow the grant of a later token in the log. Not thread-safe.
  */
 public final class LockSafety {
@@ -22,7 +22,7 @@ public final class LockSafety {
     /**
      * Records that a lock was granted.
      *
-     * @param token index of the entry that granted it
+     * @param token the fencing token, which is the index of the entry that granted the lock
      */
     public void granted(String what, long token) {
         grants.computeIfAbsent(what, w -> new TreeSet<>()).add(token);
@@ -38,7 +38,7 @@ public final class LockSafety {
         writes.add(new Write(what, token, index));
     }
 
-    /** How many writes there are. */
+    /** Returns the number of recorded writes. */
     public int size() {
         return writes.size();
     }

@@ -11,9 +11,9 @@ import org.consort.testkit.check.ViewSegment.ViewId;
 
 /**
  * Checks each view change under the majority policy. The members that stay must outnumber the live members that are
- * excluded, and joiners must not outnumber them. The group therefore never depends on a few copies of its state while
- * other copies exist, and acknowledged submissions survive the death of a minority. Applies to protocols in which every
- * member votes.
+ * excluded, and the joiners must not outnumber the members that stay. The group therefore never depends on a few copies
+ * of its state while other copies exist, and acknowledged submissions survive the death of a minority. Applies to
+ * protocols in which every member votes.
  */
 public final class MajorityContinues implements Property {
 

@@ -39,7 +39,9 @@ public final class MemoryOrder {
             Map<String, Long> writes)
             implements TimedOperation {}
 
-    /** A session's read or response, in program order. */
+    /**
+     * One step of a session, in program order: either a read, or a response that revealed a log index to the session.
+     */
     private record Step(String session, String cell, long value, Optional<Long> own, long observedIndex) {}
 
     private final List<Operation> operations = new ArrayList<>();
@@ -72,12 +74,12 @@ public final class MemoryOrder {
         steps.add(new Step(session, cell, value, own, 0));
     }
 
-    /** Records that a session knows that its member has applied an entry. */
+    /** Records that a session has observed that its member applied the entry with this index. */
     public void observedIndex(String session, long index) {
         steps.add(new Step(session, "", 0, Optional.empty(), index));
     }
 
-    /** How many reads and operations there are. */
+    /** Returns the number of recorded operations and session steps. */
     public int size() {
         return operations.size() + steps.size();
     }
@@ -115,7 +117,10 @@ public final class MemoryOrder {
         return Optional.empty();
     }
 
-    /** Assigns each session the earliest possible log position after each of its steps. */
+    /**
+     * Checks that no session's reads go back in time. After each step, the session is assigned the earliest log
+     * position that is consistent with its reads so far.
+     */
     private Optional<String> monotonicityViolation() {
         Map<String, Long> places = new HashMap<>();
         for (Step step : steps) {
@@ -148,7 +153,10 @@ public final class MemoryOrder {
                 .findFirst();
     }
 
-    /** The first position from this one on at which the cell has the value. */
+    /**
+     * Returns the first log position at or after {@code place} at which the step's cell has the value that the step
+     * read.
+     */
     private Optional<Long> from(long place, Step step) {
         NavigableMap<Long, Long> versions = versions(step.cell());
         Map.Entry<Long, Long> present = versions.floorEntry(place);

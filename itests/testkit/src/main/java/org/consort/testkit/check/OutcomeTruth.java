@@ -8,8 +8,8 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 
 /**
- * Checks that outcomes are accurate. An acknowledged submission is in the log at its receipt, a rejected one is never
- * in the log, and no submission has two outcomes.
+ * Checks that outcomes are accurate. An acknowledged submission must be in the log at the position given by its
+ * receipt, a submission that was not executed must not be in the log, and no submission may have two outcomes.
  */
 public final class OutcomeTruth implements Property {
 

@@ -9,7 +9,7 @@ public interface Property {
     /** Returns a description of the first violation, or empty if there is none. */
     Optional<String> violation(History history);
 
-    /** Returns all properties. Those whose violations are easiest to diagnose come first. */
+    /** Returns all properties, starting with the properties whose violations are easiest to diagnose. */
     static List<Property> all() {
         return List.of(
                 new NoCreation(),

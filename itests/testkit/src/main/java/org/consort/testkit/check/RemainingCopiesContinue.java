@@ -12,9 +12,9 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Checks when a blocked group may start a new timeline without an operator. At least half of its last view must have
- * ended, and no live member may be in a later view than the member that continues. Only then may the new timeline
- * differ from what the dead members delivered.
+ * Checks the conditions under which a blocked group may start a new timeline without an operator. At least half of the
+ * members of its last view must have ended, and no live member may be in a later view than the member that continues.
+ * Only then may the new timeline differ from the entries that the dead members delivered.
  *
  * <p>If fewer members have ended, no delivered entry may be lost. This case arises when a protocol changes its voters
  * in two steps, and some new voters die before they confirm the first step. The protocol is then stuck although a
@@ -60,8 +60,9 @@ public final class RemainingCopiesContinue implements Property {
     }
 
     /**
-     * The view in which a member continues alone. The member first installs the views that it held undelivered. It does
-     * that in the same step, so no event of another process comes in between.
+     * Returns the view in which a member continues alone on the given timeline. Before that view, the member installs
+     * the views that it had accepted but not delivered. All this happens in one step, so no event of another process
+     * occurs in between.
      */
     private static Optional<View> viewAlone(List<Event> step, long timeline) {
         return step.stream()

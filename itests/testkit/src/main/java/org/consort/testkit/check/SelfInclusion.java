@@ -2,7 +2,7 @@ package org.consort.testkit.check;
 
 import java.util.Optional;
 
-/** Checks that a process installs only views that contain it, and submits only while it is a member. */
+/** Checks that a process installs only views that contain it. */
 public final class SelfInclusion implements Property {
 
     @Override

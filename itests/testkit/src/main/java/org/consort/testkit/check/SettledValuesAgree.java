@@ -27,7 +27,7 @@ public final class SettledValuesAgree {
         }
     }
 
-    /** How often a member learned of a decision. */
+    /** Returns the number of times that a member was recorded as learning a decision. */
     public int size() {
         return size;
     }

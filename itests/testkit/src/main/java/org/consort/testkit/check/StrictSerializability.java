@@ -10,9 +10,9 @@ import java.util.TreeMap;
 
 /**
  * Checks that transactions appear to run one at a time, each between its call and its response. A response contains the
- * operation's log position, so the checker only has to verify that order. Each operation must read what earlier
- * operations wrote. An operation that completed before another one started must precede it. If an operation has no
- * response, its outcome is inferred from the operations that read its writes.
+ * operation's log position, so the checker only has to verify that order. Each operation must read the values that
+ * earlier operations wrote. An operation that completed before another operation started must precede that operation.
+ * If an operation has no response, its outcome is inferred from the operations that read its writes.
  *
  * <p>Record events in time order, with one shared clock, from one thread.
  */

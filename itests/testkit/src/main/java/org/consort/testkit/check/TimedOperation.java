@@ -13,7 +13,10 @@ interface TimedOperation {
 
     long index();
 
-    /** Checks real-time order: no operation may precede one that completed before it was called. */
+    /**
+     * Checks real-time order: an operation must not be ordered before another operation that completed before it was
+     * called.
+     */
     static Optional<String> realTimeViolation(List<? extends TimedOperation> operations) {
         List<TimedOperation> byCall = new ArrayList<>(operations);
         byCall.sort(Comparator.comparingLong(TimedOperation::called));

@@ -7,10 +7,11 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * What one process delivered in one view.
+ * The messages that one process delivered in one view.
  *
- * @param view empty for the tail of a state transfer, before the first view that the process learns of
- * @param next the view that it installed after this one; empty if it installed none
+ * @param view the view; empty for entries delivered at the end of a state transfer, before the process learns of its
+ *     first view
+ * @param next the view that the process installed after this view; empty if it installed none
  * @param ended true if the process stopped in this segment
  */
 public record ViewSegment(
@@ -35,7 +36,7 @@ public record ViewSegment(
         return next.map(ViewId::of);
     }
 
-    /** The deliveries that are in the log. */
+    /** Returns the atomic deliveries, which are the deliveries that are part of the log. */
     public List<Event.Delivered> atomic() {
         return deliveries.stream()
                 .filter(d -> d.tag().level() == Delivery.ATOMIC)

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.View;
 
-/** Cuts the events of one process at its views. */
+/** Splits the events of one process into one segment per view. */
 final class ViewSegments {
 
     private final MemberId at;
@@ -23,7 +23,8 @@ final class ViewSegments {
         if (event instanceof Event.Delivered delivered) {
             deliveries.add(delivered);
         } else if (event instanceof Event.Adopted && view.isEmpty()) {
-            // A second transfer, after the first one's sponsor died, starts the tail again.
+            // If the sponsor of the first state transfer died, a second transfer replaces it. Discard the deliveries
+            // that followed the first transfer.
             deliveries = new ArrayList<>();
         } else if (event instanceof Event.Installed installed) {
             cut(installed.view());

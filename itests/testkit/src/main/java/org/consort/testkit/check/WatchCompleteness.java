@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks that all listeners of the same range receive the same events in the same order. A listener may miss events
- * only if it is notified of the gap. Not thread-safe.
+ * Checks that all listeners that watch the same key range receive the same events in the same order. A listener may
+ * miss events only if it is notified of the gap. Not thread-safe.
  */
 public final class WatchCompleteness {
 
@@ -35,7 +35,7 @@ public final class WatchCompleteness {
         }
     }
 
-    /** A write, or a gap if the text is empty. */
+    /** The notification of a write, or of a gap in the revisions if {@code what} is empty. */
     private record Notification(long from, long to, String what) {}
 
     private final List<Listener> listeners = new ArrayList<>();
@@ -53,7 +53,7 @@ public final class WatchCompleteness {
         writesByRevision.put(revision, what);
     }
 
-    /** How many notifications there were. */
+    /** Returns the total number of notifications of all listeners. */
     public int size() {
         return listeners.stream().mapToInt(listener -> listener.all.size()).sum();
     }

@@ -10,13 +10,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Coverage-guided fuzzing by Jazzer, which has to be on the class path, in a separate process: inputs that reach code
- * that no others did are kept and changed further. The tests run it briefly; {@code -Dconsort.fuzz=SECONDS} makes it
- * longer.
+ * Runs coverage-guided fuzzing with Jazzer in a separate process. Jazzer must be on the class path. Inputs that reach
+ * new code are kept and mutated further. By default, the tests fuzz only briefly; {@code -Dconsort.fuzz=SECONDS} makes
+ * them run longer.
  */
 public final class Fuzzing {
 
-    /** Zero for the short run of a normal build, which takes a few seconds. */
+    /**
+     * The requested fuzzing time in seconds, or zero for the short run of a normal build, which takes a few seconds.
+     */
     private static final int SECONDS = Integer.getInteger("consort.fuzz", 0);
 
     private static final int TRIES = 100_000;
@@ -27,16 +29,16 @@ public final class Fuzzing {
 
     /**
      * Fuzzes a target: a public class with {@code public static void fuzzerTestOneInput(byte[])}. An exception is a
-     * failure, and so is an input that takes too long or too much memory. Begins with the files in
+     * failure, and so is an input that takes too long or too much memory. Fuzzing starts from the files in
      * {@code src/test/resources/fuzz/NAME}, and writes new inputs to {@code target/fuzz/NAME}.
      *
-     * @throws AssertionError with the bytes that make the target fail
+     * @throws AssertionError if the target fails; the message contains the failing input
      */
     public static void survives(Class<?> target) {
         survives(target, TRIES);
     }
 
-    /** The same, with this many inputs in a normal build. */
+    /** Fuzzes a target like {@code survives(Class)}, but tries the given number of inputs in a normal build. */
     public static void survives(Class<?> target, int tries) {
         Path found = Path.of("target", "fuzz", target.getSimpleName());
         Path kept = Path.of("src", "test", "resources", "fuzz", target.getSimpleName());
@@ -70,16 +72,18 @@ public final class Fuzzing {
     private static List<String> command(Class<?> target, int tries, Path found, Path kept) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        // Jazzer reports every use of Unsafe as a finding.
+        // Keep Netty from using Unsafe, because Jazzer reports every use of Unsafe as a finding.
         command.addAll(List.of("-Dio.netty.noUnsafe=true", "-Xmx256m", "-cp", System.getProperty("java.class.path")));
         command.addAll(List.of("com.code_intelligence.jazzer.Jazzer", "--target_class=" + target.getName()));
         command.addAll(List.of("--instrumentation_includes=org.consort.**", "--reproducer_path=target/fuzz"));
-        // A normal build tries the same inputs each time, however slow the machine is. A longer run tries others.
+        // A normal build uses a fixed seed and number of runs, so it tries the same inputs each time on any machine. A
+        // longer run tries different inputs.
         command.addAll(
                 SECONDS > 0
                         ? List.of("-max_total_time=" + SECONDS)
                         : List.of("-seed=1", "-runs=" + tries, "-max_total_time=" + BUILD_SECONDS));
-        // The heap limits what an input may take. A limit for the process would also count the compiler of the JVM.
+        // The heap size limits the memory that an input may use. The limit on resident memory is disabled, because it
+        // would also count the JVM's JIT compiler.
         command.addAll(List.of("-max_len=4096", "-timeout=10", "-rss_limit_mb=0"));
         command.addAll(List.of("-artifact_prefix=target/fuzz/", found.toString()));
         if (Files.isDirectory(kept)) {

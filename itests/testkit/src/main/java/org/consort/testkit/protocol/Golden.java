@@ -9,7 +9,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Transcripts that a person has reviewed, kept as files: a change of behaviour shows as their diff. */
+/**
+ * Compares transcripts with golden files that a person has reviewed, so that a change of behaviour shows up as a diff
+ * of those files.
+ */
 final class Golden {
 
     private final Path folder;

@@ -31,7 +31,10 @@ import org.consort.testkit.sim.SentFrame;
 import org.consort.testkit.sim.SlabLedger;
 import org.consort.testkit.sim.VirtualClock;
 
-/** One machine alone: the other members of its view are silent. Each block's first 8 bytes are its number. */
+/**
+ * Runs a single protocol instance whose peers in the view never respond. The first 8 bytes of each block hold the
+ * block's number.
+ */
 final class LoneMachine implements VotingContext, BypassContext, EngineContext {
 
     private static final long MILLI = 1_000_000;
@@ -56,7 +59,7 @@ final class LoneMachine implements VotingContext, BypassContext, EngineContext {
         this(factory, members, pending, Integer.MAX_VALUE);
     }
 
-    /** The epoch ends after this many deliveries. */
+    /** Creates and starts the protocol instance. Its epoch ends after {@code last} deliveries. */
     LoneMachine(ProtocolFactory factory, int members, List<Delivery> pending, int last) {
         this.last = last;
         view = view(members);
@@ -201,7 +204,7 @@ final class LoneMachine implements VotingContext, BypassContext, EngineContext {
     @Override
     public void complain(MemberId peer, String why) {}
 
-    /** A burst ends every millisecond anyway. */
+    /** Does nothing, because this harness flushes the protocol every millisecond anyway. */
     @Override
     public void wakeUp() {}
 

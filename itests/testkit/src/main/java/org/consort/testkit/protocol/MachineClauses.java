@@ -29,7 +29,7 @@ import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** The guarantees of a single machine, and of a group without faults. */
+/** Tests the guarantees of a single protocol instance, and of a group without faults. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class MachineClauses extends ProtocolSuite {
 
@@ -129,7 +129,7 @@ abstract class MachineClauses extends ProtocolSuite {
         assertEquals(0, lone.held());
     }
 
-    /** Without it, every stall would be accepted. */
+    /** Without the voters in the statistics, the simulator would accept every stall of the group. */
     @Test
     protected void statistics_list_the_voters_if_the_survival_policy_depends_on_them() {
         if (survival() instanceof ByVotes votes) {
@@ -140,7 +140,10 @@ abstract class MachineClauses extends ProtocolSuite {
         }
     }
 
-    /** The others drop blocks after the end of the epoch, so these must be carried over to the next one. */
+    /**
+     * The other members discard blocks that are ordered after the end of the epoch, so the origin must carry such
+     * blocks over to the next epoch.
+     */
     @Test
     protected void blocks_after_the_end_of_the_epoch_are_handed_over_instead_of_delivered() {
         LoneMachine lone =
@@ -155,7 +158,10 @@ abstract class MachineClauses extends ProtocolSuite {
         assertEquals(0, lone.held(), "slabs held after close");
     }
 
-    /** The next epoch's machine relies on it. */
+    /**
+     * The protocol instance of the next epoch relies on this, because it does not deliver a handed-over best-effort
+     * block at its origin.
+     */
     @Test
     protected void best_effort_block_is_delivered_at_its_origin_before_it_can_be_handed_over() {
         LoneMachine lone = new LoneMachine(factory(), 2);

@@ -23,7 +23,7 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Test;
 
-/** Joins, leaves, crashes, partitions: one clause, one example. */
+/** Tests the protocol's guarantees for joins, leaves, crashes and partitions, with one example for each guarantee. */
 abstract class MembershipClauses extends MachineClauses {
 
     private static final long FOREVER = 1_000_000;
@@ -39,7 +39,9 @@ abstract class MembershipClauses extends MachineClauses {
         assertEquals(2, view.number());
     }
 
-    /** A view that has been installed for long ends like any other. Monitoring would report each stall. */
+    /**
+     * Ending a view that was installed long ago must not count as a stall, because monitoring would report every stall.
+     */
     @Test
     protected void join_to_an_idle_group_is_not_reported_as_a_stall() {
         ProtocolSim sim = started(silent(1, 3));
@@ -68,7 +70,10 @@ abstract class MembershipClauses extends MachineClauses {
         }
     }
 
-    /** Its last message may be lost with its links, and without it the other can't tell a leave from a partition. */
+    /**
+     * The leaver's last message may be lost when its links close. Without that message, the remaining member cannot
+     * distinguish a leave from a partition.
+     */
     @Test
     protected void remaining_member_continues_alone_when_one_of_two_members_leaves() {
         for (String leaver : List.of("a", "b")) {
@@ -118,8 +123,8 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /**
-     * The smallest group that crashes may leave, one after the other. It is 2 for a protocol that always needs a
-     * majority.
+     * Returns the smallest size to which the group can shrink when its members crash one after another. Return 2 for a
+     * protocol that always needs a majority.
      */
     protected int fewestSurvivors() {
         return 1;
@@ -167,8 +172,8 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /**
-     * Each side suspects the other for a while after the network heals: that must not leave the state with a few
-     * members.
+     * Each side keeps suspecting the other side for a while after the network heals. That must not produce a small view
+     * in which only a few members hold the state.
      */
     @Test
     protected void healing_partition_does_not_shrink_the_view_to_a_minority() {
@@ -225,8 +230,9 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /**
-     * Of five, three form a view; two of those die. The two that were left out now are a majority of the live members,
-     * and yet may not continue without the third, which may be alone in the later view.
+     * Three of five members form a view, and then two of those three die. The two excluded members are now a majority
+     * of the live members. They still must not continue without the third live member, which may be the only survivor
+     * of the later view.
      */
     @Test
     protected void majority_of_live_members_must_not_continue_if_another_live_member_may_be_in_a_later_view() {
@@ -300,21 +306,21 @@ abstract class MembershipClauses extends MachineClauses {
     }
 
     /**
-     * Whether wrong evidence of deaths can make this protocol continue twice. It can't if the protocol asks which
-     * deaths were in contact.
+     * Returns true if false crash evidence can make both sides of a partition continue under this protocol. That cannot
+     * happen if the protocol only discounts dead members with which it was in contact until they died.
      */
     protected boolean isSplitByFalseEvidence() {
         return false;
     }
 
-    /** How many members there are in the group that false evidence splits. */
+    /** Returns the size of the group in the test with false crash evidence. */
     protected int falseEvidenceGroupSize() {
         return 3;
     }
 
     /**
-     * The false evidence that makes two timelines of a group of {@code falseEvidenceGroupSize} whose oldest member is
-     * cut off.
+     * Returns the false crash evidence that could split a group into two timelines. The group has
+     * {@code falseEvidenceGroupSize} members, and its oldest member is cut off.
      */
     protected List<Fault.FalseEvidence> falseEvidence() {
         return List.of(new Fault.FalseEvidence("a", "b"), new Fault.FalseEvidence("a", "c"));

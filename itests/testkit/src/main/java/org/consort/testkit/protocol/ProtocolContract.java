@@ -27,8 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@link org.consort.spi.protocol.Protocol} with examples, with fixed and random seeds, and with a crash at every step
  * of a view change.
  *
- * <p>System properties: {@code consort.scale} multiplies the 300 fixed and 100 fresh {@linkplain Seeds seeds}; below 1,
- * it also selects that share of the crash points. {@code consort.seed} is one seed to replay.
+ * <p>System properties: {@code consort.scale} multiplies the 300 fixed and 100 fresh {@linkplain Seeds seeds}; a value
+ * below 1 also selects that fraction of the crash points. {@code consort.seed} is one seed to replay.
  * {@code golden.update=true} rewrites the transcripts. The test with fresh seeds has the JUnit tag {@code full}.
  *
  * <p>A protocol that is not {@linkplain org.consort.spi.protocol.ProtocolFactory#isDeterministic deterministic} runs in
@@ -133,7 +133,10 @@ public abstract class ProtocolContract extends MembershipClauses {
         return Schedule.quiet(seed, members).load(new Schedule.Load(150, 25_000, 50, 1));
     }
 
-    /** Every member submits once, something happens, and every member that is left submits again. */
+    /**
+     * Returns the trace of a run in which every member submits once, the given faults occur, and every remaining member
+     * submits again.
+     */
     private List<String> transcript(Schedule schedule, List<Fault> faults) {
         NetworkConditions still = new NetworkConditions(1_000_000, 1_000_000, 0, 0, 1 << 20);
         Schedule clear = new Schedule(

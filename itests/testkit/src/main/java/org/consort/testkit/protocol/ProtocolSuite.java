@@ -26,39 +26,46 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.TestInfo;
 
-/** The base class of the parts of the contract. */
+/** The common base class of the test classes that make up the protocol contract. */
 abstract class ProtocolSuite {
 
     private static final String IN_A_REACTOR =
             " (one module of several: with -pl MODULE -am -Dsurefire.failIfNoSpecifiedTests=false)";
 
-    /** How much longer a run in real time may take to reach a state: the machine may be busy. */
+    /** The extra time that a run in real time gets to reach an expected state, because the machine may be busy. */
     private static final long REAL_TIME_SLACK_NANOS = 20_000 * VirtualClock.MILLI;
 
-    /** Tests in real time mostly wait, so JUnit may be set up to run several at once. */
+    /**
+     * The name of the running test. It is thread-local because real-time tests mostly wait, so JUnit may be configured
+     * to run several in parallel.
+     */
     private final ThreadLocal<String> running = ThreadLocal.withInitial(() -> "");
 
     private final Map<String, String> skipped = new ConcurrentSkipListMap<>();
 
-    /** Creates the machines to be tested. */
+    /** Returns the factory of the protocol under test. */
     protected abstract ProtocolFactory factory();
 
     /**
-     * Generates settings for a random schedule: whatever is valid for that many members under that policy. None by
-     * default.
+     * Generates random protocol settings for a schedule. They must be valid for the given number of members and policy.
+     * By default, returns no settings.
      */
     protected Map<String, String> settings(SeededRandom random, int members, View.Policy policy) {
         return Map.of();
     }
 
     /**
-     * The failures that the protocol survives: by default, deaths one by one and all at once, down to a single member.
+     * Returns the failures that the protocol must survive. By default, it must survive successive and simultaneous
+     * crashes, down to a single member.
      */
     protected SurvivalPolicy survival() {
         return new ByContact();
     }
 
-    /** The policies that the protocol supports; a random schedule with another one is run under a majority policy. */
+    /**
+     * Returns the policies that the protocol supports. A random schedule with any other policy runs under the majority
+     * policy instead.
+     */
     protected Set<View.Policy> policies() {
         return Set.of(View.Policy.values());
     }
@@ -72,7 +79,10 @@ abstract class ProtocolSuite {
         running.set(test.getTestMethod().map(Method::getName).orElse(""));
     }
 
-    /** As the host does, so that no test waits for an engine to load its classes. */
+    /**
+     * Prepares a real-time protocol's engine in advance, as the host does, so that no test has to wait while the engine
+     * loads its classes.
+     */
     @BeforeAll
     final void prepareEngine() {
         if (isRealTime()) {
@@ -98,7 +108,10 @@ abstract class ProtocolSuite {
         }
     }
 
-    /** Runs a schedule that belongs to no seed: the test itself is its replay. */
+    /**
+     * Runs a hand-written schedule and asserts that it violates no property. A failure is reproduced by rerunning the
+     * test, not by replaying a seed.
+     */
     SimResult pass(Schedule schedule) {
         SimResult result = ProtocolSim.run(protocol(), schedule);
         result.orThrow(rerunCommand());
@@ -132,8 +145,8 @@ abstract class ProtocolSuite {
     }
 
     /**
-     * Runs for this long, and asserts a condition. In real time the limit is not checked, and the run ends as soon as
-     * the condition holds.
+     * Runs the simulation for the given time, and then asserts a condition. In real time, the time limit is extended
+     * generously, and the run ends as soon as the condition holds.
      */
     static void expectWithin(ProtocolSim sim, long millis, String what, BooleanSupplier condition) {
         if (sim.isRealTime()) {
@@ -142,7 +155,8 @@ abstract class ProtocolSuite {
             run(sim, millis);
         }
         if (!condition.getAsBoolean()) {
-            // This also closes the machines, and may find the cause.
+            // Computing the result also closes the protocol instances, and may reveal a violation that explains the
+            // failure.
             SimResult result = sim.result();
             throw new AssertionError(
                     "expected " + what + result.violation().map("; "::concat).orElse("") + "\n  last events:\n    "
@@ -162,7 +176,7 @@ abstract class ProtocolSuite {
         return Schedule.at(millis, fault);
     }
 
-    /** A group that submits nothing by itself. */
+    /** Returns a schedule without faults or load, so that only the test submits messages. */
     static Schedule silent(long seed, int members) {
         return Schedule.quiet(seed, members).load(new Schedule.Load(0, 0, 100, 1));
     }

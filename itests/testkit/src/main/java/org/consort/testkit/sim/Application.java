@@ -9,74 +9,89 @@ import org.consort.Outcome;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.model.ModelFactory;
 
-/** Code of a test that runs in the processes of a {@link ClusterSim}, whether or not they are in the group. */
+/**
+ * Test code that runs in each process of a {@link ClusterSim}, whether or not the process is currently a member of the
+ * group.
+ */
 @FunctionalInterface
 public interface Application {
 
-    /** A node's process has started. It has not joined yet. */
+    /** Called when a node's process has started, before it has joined the group. */
     void started(Process process);
 
-    /** Further models for the process that this node starts now. Nodes may get different versions. */
+    /**
+     * Returns additional models for the process that this node is about to start. Different nodes may get different
+     * versions.
+     */
     default List<ModelFactory> models(String node) {
         return List.of();
     }
 
-    /** The group's settings for the process that this node starts now, given the settings of the plan. */
+    /**
+     * Returns the group's settings for the process that this node is about to start, given the settings from the plan.
+     */
     default GroupSettings settings(String node, GroupSettings planned) {
         return planned;
     }
 
-    /** Whether a node may leave the group permanently for this reason. If not, that fails the run. */
+    /**
+     * Returns true if a node is allowed to leave the group permanently for this reason. Otherwise, leaving for this
+     * reason fails the run.
+     */
     default boolean mayStop(String why) {
         return false;
     }
 
-    /** Whether the test makes a protocol throw exceptions on purpose. Otherwise each one is a violation. */
+    /**
+     * Returns true if the test deliberately makes a protocol throw exceptions. Otherwise, every such exception is a
+     * violation.
+     */
     default boolean injectsProtocolFailures() {
         return false;
     }
 
-    /** All nodes are in the group. The times of the schedule count from now. */
+    /** Called when all nodes have joined the group. The times in the schedule are relative to this moment. */
     default void bootstrapped(VirtualClock clock) {}
 
-    /** The disk of a node that does not run was replaced. */
+    /** Called when the files of a stopped node have been deleted or replaced. */
     default void lostFiles(String node) {}
 
-    /** The operator is about to move away the log of this node, which the group refuses. */
+    /** Called just before the simulated operator removes this node's log, because the group has rejected that log. */
     default void movesLogAway(String node) {}
 
     /**
-     * A request of the schedule's load has its outcome.
+     * The outcome of a request that the schedule's load generated.
      *
-     * @param isRead false for a submission
-     * @param askedNanos when it was made; like {@code nowNanos}, in the simulator's time
+     * @param isRead true for a read, false for a submission
+     * @param askedNanos the time at which the request was made; like {@code nowNanos}, it is on the simulator's clock
      */
     record Answer(String node, boolean isRead, Outcome<?> outcome, long askedNanos, long nowNanos) {}
 
-    /** Called for each request of the schedule's load. */
+    /** Called when a request that the schedule's load generated has completed. */
     default void answered(Answer answer) {}
 
-    /** A {@link Fault.Force} has its outcome. */
+    /** Called with the outcome of a {@link Fault.Force}. */
     default void forced(Outcome<?> outcome) {}
 
-    /** The maximum heap of the process that this node starts now. */
+    /** Returns the maximum heap size of the process that this node is about to start. */
     default long heapBytes(String node) {
         return MemoryShare.NOMINAL_HEAP_BYTES;
     }
 
     /**
-     * Whether the test chooses the voters of a durable group. If not, a simulated operator gives every member a vote.
+     * Returns true if the test itself chooses the voters of a durable group. Otherwise, a simulated operator makes
+     * every member a voter.
      */
     default boolean changesVoters() {
         return false;
     }
 
-    /** All faults have ended. */
+    /** Called when all faults have ended. */
     default void healed() {}
 
     /**
-     * Whether the run may end. Once the nodes are quiescent, the simulator asks repeatedly, for up to a minute of
-     * virtual time.
+     * Returns true if the application is ready for the run to end. Once the nodes are quiescent, the simulator polls
+     * this method for up to a minute of virtual time.
      */
     default boolean isQuiescent() {
         return true;
@@ -110,7 +125,7 @@ public interface Application {
             return node.disk().content();
         }
 
-        /** False once the process has died. */
+        /** Returns true until the process dies. */
         public boolean runs() {
             return node.process().runs();
         }
@@ -120,17 +135,20 @@ public interface Application {
             return node.process().context().clock.nowNanos();
         }
 
-        /** Runs a task on the application's thread. */
+        /** Runs a task on the application's thread after the given delay. */
         public void after(long delayMillis, Runnable task) {
             thread.postAfter(delayMillis * VirtualClock.MILLI, task);
         }
 
-        /** Kills this process, unless all faults have ended. */
+        /** Kills this process, unless the run's fault phase has already ended. */
         public void kill(long restartMillis) {
             injector.inject(new Fault.Kill(name(), false, Fault.DiskFate.KEPT, restartMillis));
         }
 
-        /** Installs a model in this process, as a container would. It counts as the highest version. */
+        /**
+         * Installs a model in this process, as a container would. The model is treated as the highest installed
+         * version.
+         */
         public void install(ModelFactory model) {
             node.modules().install(model);
         }
@@ -140,7 +158,7 @@ public interface Application {
             node.modules().uninstall(model);
         }
 
-        /** Adds a line to the trace, if there is one. */
+        /** Adds a line to the trace, if tracing is enabled. */
         public void trace(Supplier<String> line) {
             SimContext context = node.process().context();
             context.trace.add(context.clock.nowNanos(), () -> name() + " " + line.get());

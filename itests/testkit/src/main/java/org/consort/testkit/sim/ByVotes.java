@@ -6,14 +6,14 @@ import org.consort.View;
 
 /**
  * Requires a group to continue while a quorum of its voters is alive. A quorum is more than half of the voters. Exactly
- * half is enough if every death can be proven and the policy is not static.
+ * half is enough if there is crash evidence for every dead voter and the policy is not static.
  *
- * <p>The voters are read from the statistics of the member with the longest log. The list {@code TYPE.voters} has their
- * identities, and the list {@code TYPE.voters.former} has the other half of a joint configuration. The numbers
- * {@code TYPE.last.term} and {@code TYPE.last.position} give the end of the log.
+ * <p>The voters are read from the statistics of the member with the longest log. The list {@code TYPE.voters} holds the
+ * voters' identities, and the list {@code TYPE.voters.former} holds the old voters of a joint configuration. The
+ * numbers {@code TYPE.last.term} and {@code TYPE.last.position} give the end of the log.
  *
  * @param type the protocol's type
- * @param isProven true if every death can be proven after the last fault
+ * @param isProven true if crash evidence is available for every dead member after the last fault
  */
 public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
 

@@ -66,8 +66,8 @@ final class ClusterFaultInjector {
     }
 
     /**
-     * Closes a port that neither node uses. On a transport that one of them is about to move to, it would be false
-     * evidence.
+     * Gives one node evidence that the other node's port is closed, but only on transports that neither node uses. On a
+     * transport that either node is about to migrate to, the evidence would be false instead of stale.
      */
     private void proveStale(SimNode to, SimNode dead) {
         to.process().channels().forEach(channel -> {
@@ -206,7 +206,7 @@ final class ClusterFaultInjector {
         }
     }
 
-    /** Ends every fault; dead nodes can be proven dead, and are restarted. */
+    /** Ends every fault. Dead nodes now refuse connections, which proves that they crashed, and they are restarted. */
     void stop() {
         over = true;
         sim.context().network.healAll();
@@ -274,7 +274,8 @@ final class ClusterFaultInjector {
     }
 
     /**
-     * Crashes a node, unless it would be the last one with the group's state: losing that is no fault of the protocol.
+     * Crashes a node, unless it is the last node that holds the state of an in-memory group. Losing that state would
+     * not be the protocol's fault.
      */
     private void crash(String who, boolean evident, long restartMillis) {
         if (sim.plan().durable()) {
@@ -290,7 +291,8 @@ final class ClusterFaultInjector {
             if (!evident) {
                 sim.disk(who).losePower();
             }
-            // A machine that failed has to return, or the others may have to wait for it forever.
+            // Restart the node when the faults end, because the other members might otherwise have to wait for it
+            // forever.
             repairs.add(() -> {
                 if (!left || !evident || isAwaited(node)) {
                     sim.start(who);
@@ -303,8 +305,8 @@ final class ClusterFaultInjector {
     }
 
     /**
-     * A member that was bypassed lacks acknowledged entries. So it waits for a dead member, even for one that was about
-     * to leave.
+     * Returns true if a blocked member still has the dead node in its view. A bypassed member lacks acknowledged
+     * entries, so it waits for a dead member, even if that member was about to leave.
      */
     private boolean isAwaited(SimNode dead) {
         return sim.alive().stream()
@@ -319,7 +321,8 @@ final class ClusterFaultInjector {
     }
 
     /**
-     * Other members that have all that this node has, or may continue without it; not those that it has left behind.
+     * Counts the other active members that have all of this node's state, or may continue without this node. Members
+     * that this node has excluded in a newer view are not counted.
      */
     private long othersWithState(SimNode node) {
         return sim.alive().stream()

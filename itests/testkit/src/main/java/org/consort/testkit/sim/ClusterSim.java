@@ -45,13 +45,13 @@ public final class ClusterSim {
 
     /** The seeds that each node is configured with. */
     public enum SeedLists {
-        /** All nodes, in the same order. */
+        /** Every node lists all nodes, in the same order. */
         COMPLETE,
-        /** The first node, followed by some of the others. */
+        /** Every node lists the first node, followed by some of the other nodes. */
         PARTIAL,
         /**
-         * Each node has its own order. Some list themselves first, and then all others; the rest have only the first
-         * node in common.
+         * Each node has its own order. Some nodes list themselves first and then all other nodes. The lists of the
+         * remaining nodes have only the first node in common.
          */
         CONTRADICTORY
     }
@@ -59,8 +59,8 @@ public final class ClusterSim {
     /**
      * The configuration of the nodes.
      *
-     * @param protocols the protocols of each node; the group is bootstrapped with the first
-     * @param settings the group's settings, in addition to those of the schedule
+     * @param protocols the protocols of each node; the group is bootstrapped with the first protocol
+     * @param settings the group's settings, in addition to the schedule's settings
      * @param survival the failures that the protocol must survive, if the views alone don't determine them
      * @param durable true if the group keeps its log on disk
      * @param transports the names of each node's transports; the group starts on the first, {@code sim}
@@ -112,7 +112,10 @@ public final class ClusterSim {
             return new Plan(protocols, abstractions, all, survival, durable, transports, seeds);
         }
 
-        /** Creates a plan for a group that continues down to its last member, if the deaths of the others are known. */
+        /**
+         * Creates a plan for a group that must continue down to its last member, provided that the crashes of the other
+         * members are proven.
+         */
         public Plan(
                 List<ProtocolFactory> protocols, Collection<ModelFactory> abstractions, Map<String, String> settings) {
             this(protocols, abstractions, settings, Optional.empty());
@@ -127,7 +130,7 @@ public final class ClusterSim {
             this(protocols, abstractions, settings, survival, false);
         }
 
-        /** Creates a plan for a group with one protocol that is not durable. */
+        /** Creates a plan for a group that has one protocol and is not durable. */
         public Plan(ProtocolFactory protocol, Collection<ModelFactory> abstractions, Map<String, String> settings) {
             this(List.of(protocol), abstractions, settings);
         }
@@ -185,7 +188,7 @@ public final class ClusterSim {
         }
     }
 
-    /** Runs a schedule; if it fails, runs it again to trace it. */
+    /** Runs a schedule. If the run fails, repeats it with tracing enabled. */
     public static SimResult run(Plan plan, Schedule schedule) {
         return SimResult.withTraceOnFailure(TRACE_LINES, trace -> runOnce(plan, schedule, trace));
     }
@@ -279,9 +282,9 @@ public final class ClusterSim {
         return condition.getAsBoolean();
     }
 
-    // Used by the other classes of the simulation.
+    // The following methods are used by the other classes of the simulator.
 
-    /** Whether no member is left that has the group's state, so that nothing more is expected. */
+    /** Returns true if no remaining member has the group's state. The run then checks nothing further. */
     boolean isLost() {
         return lost;
     }
@@ -302,7 +305,7 @@ public final class ClusterSim {
         return context;
     }
 
-    /** The disk of a node, whichever process uses it. */
+    /** Returns the disk of a node. The disk outlives the node's processes. */
     SimDisk disk(String name) {
         return disks.computeIfAbsent(
                 name, n -> new SimDisk(new SeededRandom(schedule.seed() * 31 + n.hashCode()), files.resolve(n)));
@@ -312,17 +315,17 @@ public final class ClusterSim {
         return disks.values();
     }
 
-    /** Notes that a change to this transport is proposed, or is over. */
+    /** Records that a migration to this transport has been proposed ({@code under} is true) or has ended. */
     void setMigrationTarget(String transport, boolean under) {
         migrationTargets.merge(transport, under ? 1 : -1, Integer::sum);
     }
 
-    /** Whether a member has proposed to move to this transport, and has no outcome yet. */
+    /** Returns true if a member has proposed a migration to this transport and is still waiting for the outcome. */
     boolean isMigrationTarget(String transport) {
         return migrationTargets.getOrDefault(transport, 0) > 0;
     }
 
-    /** All processes that run, members or not. */
+    /** Returns all nodes whose process is running, whether or not they are members. */
     List<SimNode> running() {
         return nodes.values().stream().filter(n -> n.process().runs()).toList();
     }
@@ -331,14 +334,14 @@ public final class ClusterSim {
         return Optional.ofNullable(nodes.get(name)).filter(n -> n.process().runs());
     }
 
-    /** Nodes whose process runs and that are not out of the group permanently. */
+    /** Returns the nodes whose process is running and that have not left the group permanently. */
     List<SimNode> alive() {
         return nodes.values().stream()
                 .filter(n -> n.process().runs() && n.group().state() != Group.State.LEFT)
                 .toList();
     }
 
-    /** How many nodes there ever were. */
+    /** Returns the number of distinct nodes that have been started in this run. */
     int nodes() {
         return nodes.size();
     }
@@ -347,7 +350,8 @@ public final class ClusterSim {
         boolean running =
                 node(name).filter(n -> n.group().state() != Group.State.LEFT).isPresent();
         if (!running && failure.isEmpty()) {
-            // A process that has left the group may still be writing. A real log is locked until it is done.
+            // Kill the old process first: after leaving the group, it may still be writing its log. A real log stays
+            // locked until the writing ends.
             node(name)
                     .filter(old -> plan.durable())
                     .ifPresent(old -> old.process().kill(true));
@@ -358,8 +362,8 @@ public final class ClusterSim {
     }
 
     /**
-     * Starts another process with the name and the data directory of a node, at another address. It finds the directory
-     * locked. Empty if one runs already.
+     * Starts a second process with the name and the data directory of a node, but at another address. The process finds
+     * the directory locked. Returns empty if such a process is already running.
      */
     Optional<SimProcess> startSecond(String name) {
         if (context.process(name + "2").filter(SimProcess::runs).isPresent()) {
@@ -403,12 +407,15 @@ public final class ClusterSim {
         }
     }
 
-    /** Names of nodes whose log directories were moved away: they never bootstrap a group again. */
+    /** Returns the names of the nodes whose log directories were removed. These nodes never bootstrap a group again. */
     Set<String> wiped() {
         return wiped;
     }
 
-    /** Does what docs/operations/durable-groups.md recommends for a log that was refused: the others have it too. */
+    /**
+     * Removes a node's rejected log and restarts the node, as docs/operations/durable-groups.md recommends. The other
+     * members still have the log.
+     */
     void operatorWipes(SimNode node) {
         String name = node.process().name();
         disk(name).wipe();
@@ -426,7 +433,10 @@ public final class ClusterSim {
         end(node.group().self(), Event.How.CRASHED, List.of());
     }
 
-    /** The files of a node that does not run are lost, or replaced by those of another one. */
+    /**
+     * Deletes the files of a stopped node, or replaces them with a copy of another node's files if {@code origin} is
+     * present.
+     */
     void replaceFiles(String name, Optional<SimNode> origin) {
         origin.ifPresentOrElse(node -> disk(name).copy(disk(node.process().name())), disk(name)::wipe);
         quiescence.liveness().lostFiles(name);
@@ -440,17 +450,17 @@ public final class ClusterSim {
         }
     }
 
-    /** From here on, any member may be believed dead. */
+    /** Tells the liveness check that, from now on, any live member may be falsely suspected. */
     void allowFalseSuspicion() {
         quiescence.liveness().allowFalseSuspicion();
     }
 
-    /** Whether it was recorded that this member is in this view. */
+    /** Returns true if this view is the last view that was recorded for this member. */
     boolean hasRecorded(MemberId member, View view) {
         return view.equals(views.get(member));
     }
 
-    /** Whether no view of this member was recorded yet. */
+    /** Returns true if no view has been recorded for this member yet. */
     boolean begins(MemberId member) {
         return !views.containsKey(member);
     }
@@ -481,8 +491,8 @@ public final class ClusterSim {
     }
 
     /**
-     * An ejected member calls {@code Protocol.leave} and discards its state, like one that its user has told to leave.
-     * So it is not silent.
+     * Records the ejected members as leaving. An ejected member calls {@code Protocol.leave} and discards its state,
+     * just as if its user had asked it to leave, so the checkers must not treat it as a live member that was excluded.
      */
     private void recordEjected(View next) {
         for (SimNode node : running()) {

@@ -16,12 +16,12 @@ import org.consort.testkit.check.Event;
 /** The run that measures {@link ProtocolCosts}. */
 final class CostMeter {
 
-    /** Time to connect, and to elect a leader. */
+    /** The time allowed for the members to connect and to elect a leader. */
     private static final long STARTUP_NANOS = 1_000 * VirtualClock.MILLI;
 
     private static final long DELIVERY_LIMIT_NANOS = 10_000 * VirtualClock.MILLI;
 
-    /** Limits the wait for the last frames of a message, since some protocols are never silent. */
+    /** Limits the wait for the last frames of a message, because some protocols never stop sending frames. */
     private static final int TRAILING_HOPS_PER_MEMBER = 4;
 
     private final String description;
@@ -69,8 +69,8 @@ final class CostMeter {
     }
 
     /**
-     * A de Bruijn sequence: each member follows each member once. The cost of a message may depend on the previous
-     * sender, for example if that member still has a token.
+     * Returns a de Bruijn sequence of senders, in which each member directly follows each member once. The cost of a
+     * message may depend on the previous sender, for example if that member still holds a token.
      */
     private List<String> everyPairOfSenders() {
         List<String> senders = new ArrayList<>();
@@ -115,7 +115,9 @@ final class CostMeter {
                 names.stream().filter(name -> !name.equals(leader.name())).toList());
     }
 
-    /** Submits a message at each sender. Returns the hops until all members have delivered all these messages. */
+    /**
+     * Submits a message at each sender. Returns the number of hops until all members have delivered all these messages.
+     */
     private long deliver(List<String> senders) {
         List<Event> events = sim.history().events();
         int seen = events.size();

@@ -17,7 +17,7 @@ public final class CrashPoints {
     private final long windowMillis;
 
     /**
-     * Counts the sends of a schedule within a time window.
+     * Creates an enumerator for the sends that occur within a time window of a schedule.
      *
      * @param base a schedule whose fault starts a view change at the beginning of the window
      */
@@ -28,7 +28,10 @@ public final class CrashPoints {
         this.windowMillis = windowMillis;
     }
 
-    /** A schedule for each send of each member. */
+    /**
+     * Returns two schedules for each send of each member: the member crashes just before the send in one schedule, and
+     * just after it in the other.
+     */
     public List<Schedule> singles() {
         List<Schedule> schedules = new ArrayList<>();
         sends().forEach((who, count) -> {
@@ -41,7 +44,7 @@ public final class CrashPoints {
         return schedules;
     }
 
-    /** Schedules in which two members die, spread evenly over all pairs of sends. */
+    /** Returns about {@code limit} schedules in which two members crash, sampled evenly from all pairs of sends. */
     public List<Schedule> pairs(int limit) {
         List<Fault.CrashAtSend> points = new ArrayList<>();
         sends().forEach((who, count) -> {

@@ -15,11 +15,11 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.VotingProtocol;
 
 /**
- * Runs a test's code before each call of a protocol, for example to throw an exception or to hang.
+ * Wraps a protocol, and runs test code before each call to it, for example to throw an exception or to hang.
  *
- * @param type under which it is installed
+ * @param type the type under which the wrapper is installed
  * @param real the protocol that does the work
- * @param before gets the names of the node and the method, on the group's thread. The node is empty for
+ * @param before called on the group's thread with the names of the node and the method; the node's name is empty for
  *     {@code validate}
  */
 public record InterceptedProtocol(String type, ProtocolFactory real, BiConsumer<String, String> before)

@@ -14,8 +14,8 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.check.History;
 
 /**
- * Distinguishes a group that legitimately stalls at the end of a {@link ClusterSim} run from one that fails to
- * continue: the policy must not allow the remaining members to continue, or all members must have left, each at its own
+ * Decides whether a group that stalls at the end of a {@link ClusterSim} run does so legitimately. A stall is
+ * legitimate if the policy does not allow the remaining members to continue, or if all members have left at their own
  * request.
  */
 final class LivenessCheck {
@@ -24,9 +24,9 @@ final class LivenessCheck {
 
     private final Schedule schedule;
     private final Optional<SurvivalPolicy> survival;
-    /** Left at their own request, or crashed. */
+    /** The members that have crashed or left at their own request. */
     private final Set<MemberId> gone = new HashSet<>();
-    /** Died, and their files were lost or replaced. */
+    /** The dead members whose files were lost or replaced. */
     private final Set<MemberId> withoutFiles = new HashSet<>();
 
     private boolean maySuspectFalsely;
@@ -37,22 +37,30 @@ final class LivenessCheck {
         this.survival = survival;
     }
 
-    /** From now on suspicion may be wrong, or right without proof. */
+    /**
+     * Records that, from now on, a member may be suspected although it is alive, or may have crashed without leaving
+     * evidence.
+     */
     void allowFalseSuspicion() {
         maySuspectFalsely = true;
     }
 
-    /** The files of a node that does not run were lost or replaced. */
+    /** Records that the files of a stopped node were lost or replaced. */
     void lostFiles(String node) {
         gone.stream().filter(incarnation -> incarnation.name().equals(node)).forEach(withoutFiles::add);
     }
 
-    /** Whether a node has come back that can't say who else had the group's state. */
+    /**
+     * Returns true if a node has lost its files, and with them its record of which other members had the group's state.
+     */
     boolean hasLostFiles() {
         return !withoutFiles.isEmpty();
     }
 
-    /** An incarnation ended in this view; empty if it never was in one. */
+    /**
+     * Records that an incarnation has ended. {@code lastView} holds the members of its last view, and is empty if it
+     * was never in a view.
+     */
     void ended(MemberId incarnation, Event.How how, List<Member> lastView) {
         if (how == Event.How.CRASHED) {
             gone.add(incarnation);
@@ -65,10 +73,16 @@ final class LivenessCheck {
     }
 
     /**
-     * All members of a view left or died, the last of them left as the last member, and with them the group ended. No
-     * member that was excluded from it can bring it back; but only in a run with faults that exclude members. The same
-     * holds when no member is left at all, since the last ones gave up for lack of a module, and the one node that may
-     * bootstrap the group again was told to leave.
+     * Returns true if the group has ceased to exist for a legitimate reason, and no node is active. There are two such
+     * cases:
+     *
+     * <ul>
+     *   <li>All members of a view have left or died, and the last of them left at its own request. Members that were
+     *       excluded earlier cannot revive the group. This case is accepted only in a run with faults that exclude
+     *       members.
+     *   <li>The last members gave up because a module was missing, and the only node that may bootstrap the group again
+     *       was told to leave.
+     * </ul>
      */
     boolean isDissolved(List<SimNode> alive) {
         boolean abandoned = schedule.faults().stream().anyMatch(timed -> timed.fault() instanceof Fault.Replace)
@@ -76,7 +90,7 @@ final class LivenessCheck {
         return (dissolved && maySuspectFalsely || abandoned) && alive.stream().noneMatch(SimNode::isActive);
     }
 
-    /** No member continues, and the remaining members of the newest view may not. */
+    /** Returns true if no member is active, and the remaining members of the newest view are allowed to block. */
     boolean isBlocked(List<SimNode> alive) {
         List<View> stuck = alive.stream()
                 .filter(n -> n.group().state() == Group.State.BLOCKED)
@@ -94,9 +108,11 @@ final class LivenessCheck {
     }
 
     /**
-     * Whether any submission was acknowledged that survives the death of its sender. A group may be bootstrapped again
-     * if all who knew its log have died or been excluded, or if their ports were closed when the first seed looked for
-     * them, since their transports were being updated; if logs are on disk, only as long as this is false.
+     * Returns true if any submission was acknowledged that must survive the death of its sender. A durable group may be
+     * bootstrapped again only while this is false.
+     *
+     * <p>Apart from that, a group may be bootstrapped again if all members that had its log have died or been excluded,
+     * or if their ports were closed for a transport update when the first seed looked for them.
      */
     static boolean isPromised(History history) {
         return history.all(Event.Settled.class).stream()
@@ -130,8 +146,9 @@ final class LivenessCheck {
     }
 
     /**
-     * The last member continues when the deaths of the others are reported, unless these had continued without it, or
-     * too few hold each block.
+     * Returns true if the schedule may prevent the last member from continuing alone. That member normally continues
+     * when the crashes of the other members are reported. It must not if those members may have continued without it,
+     * or if too few members hold each block.
      */
     private boolean mayHaveBeenLeftBehind() {
         return schedule.settings().containsKey(RESILIENCE)
@@ -139,9 +156,10 @@ final class LivenessCheck {
     }
 
     /**
-     * Whether so many members of this view have lost their files that they may have continued without the others, let
-     * in a node that nobody else knows, and acknowledged what only that node still has. With fewer, the files of the
-     * rest would show it: a member records whom it leaves out and whom it lets in before it does so.
+     * Returns true if so many members of this view have lost their files that they may have continued without the other
+     * members. They may then have admitted a node that no other member knows, and acknowledged entries that only that
+     * node still has. If fewer members have lost their files, the remaining files would reveal this, because a member
+     * records each exclusion and admission on disk beforehand.
      */
     private boolean mayHaveContinued(View view) {
         long known = view.members().stream()

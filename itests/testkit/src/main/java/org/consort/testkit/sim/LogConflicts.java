@@ -11,7 +11,7 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Checks that no node exchanges its log for that of another group, and resolves the conflicts as
+ * Checks that no node discards its log to join another group, and resolves conflicts between logs as
  * docs/operations/durable-groups.md recommends.
  */
 final class LogConflicts {
@@ -46,7 +46,10 @@ final class LogConflicts {
                 && node.group().stateDetail().contains("with a new group ID");
     }
 
-    /** The faults are over. Only after a force, or damage to a disk, may the group need an operator. */
+    /**
+     * Called when all faults have ended. Enables the simulated operator only if the schedule has forced the group or
+     * damaged a disk, because a group must otherwise recover by itself.
+     */
     void begin() {
         if (sim.schedule().faults().stream()
                 .map(Schedule.Timed::fault)
@@ -57,8 +60,8 @@ final class LogConflicts {
     }
 
     /**
-     * Restarts the nodes that a force has stopped, because a crash may have undone it. Then keeps the group that was
-     * forced most often, and moves the logs away that it refuses.
+     * Acts as the operator. First restarts the nodes that stopped because the group was forced, since a crash may have
+     * undone the force. Then keeps the group that was forced most often, and removes the logs that this group rejects.
      */
     void resolve() {
         if (sim.context().clock.nowNanos() < dueNanos) {

@@ -30,7 +30,10 @@ import org.consort.spi.transport.Channel.Offer;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
-/** One incarnation of a process in a {@link ProtocolSim}: as much of a host as a bare protocol machine needs. */
+/**
+ * One incarnation of a process in a {@link ProtocolSim}. It implements only as much of a host as a bare protocol
+ * instance needs.
+ */
 final class MinimalHost implements VotingContext, BypassContext, EngineContext, SimEndpoint {
 
     private static final int HEADER = Integer.BYTES;
@@ -128,12 +131,14 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         return stalled;
     }
 
-    /** The state and view that a joiner can start from here. */
+    /**
+     * Returns the first view at this member that contains the joiner, with the state from which the joiner can start.
+     */
     Optional<Adopted> viewWith(MemberId joiner) {
         return views.stream().filter(v -> v.view().contains(joiner)).findFirst();
     }
 
-    /** Becomes a member. */
+    /** Makes this process a member: adopts the given state and view, and starts the protocol. */
     void begin(Adopted start) {
         view = Optional.of(start.view());
         state = start.state();
@@ -154,7 +159,10 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         burstEnd();
     }
 
-    /** Calls the machine, and then does what it asked for. */
+    /**
+     * Runs a call to the protocol instance. Afterwards, passes queued submissions to the instance and sets the timer to
+     * its next deadline.
+     */
     void call(String what, Runnable call) {
         if (!isMember()) {
             return;
@@ -197,7 +205,10 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         crashBefore = before;
     }
 
-    /** Ends this incarnation. The machine is closed when it is not running. */
+    /**
+     * Ends this incarnation. If a call to the protocol instance is in progress, the instance is closed when that call
+     * returns.
+     */
     void end(Event.How how) {
         if (ended.isPresent()) {
             return;
@@ -210,7 +221,7 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         close();
     }
 
-    /** The run is over: nothing more happens here. */
+    /** Stops this process at the end of the run, without recording an event. */
     void stop() {
         ended = Optional.of(ended.orElse(Event.How.LEFT));
         simThread.kill();
@@ -247,7 +258,8 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
     }
 
     /**
-     * A timer that was postponed wakes nobody: its burst would set another one, and so their number would never shrink.
+     * Wakes the thread, unless the timer was superseded. A superseded timer must not wake the thread: the resulting
+     * burst would set another timer, so the number of pending timers would never shrink.
      */
     private void wake(long alarm) {
         if (alarm == alarms) {
@@ -305,7 +317,7 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
 
     @Override
     public void writable(MemberId peer) {
-        // The machine sends its pending frames at the end of the burst, which follows.
+        // Nothing to do: the protocol sends its pending frames when it is flushed at the end of this burst.
     }
 
     @Override
@@ -391,7 +403,10 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         sim.trace(() -> id + " bypasses " + members);
     }
 
-    /** Whether this member, which is dead, has taken part in no decision without another one, which is in this view. */
+    /**
+     * Returns true if this dead member took part in no decision that excluded the other member. {@code present} is the
+     * other member's current view.
+     */
     boolean diedInContact(MemberId other, View present) {
         boolean behind = view.filter(last -> last.timeline() == present.timeline() && last.number() <= present.number())
                 .isPresent();
@@ -440,13 +455,13 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         return Files.createTempDirectory("consort-protocol");
     }
 
-    /** Asks this member for a view with a joiner in it. */
+    /** Asks this member's protocol to admit the joiner to the view. */
     void admit(Member joiner) {
         sim.trace(() -> id + " is asked to admit " + joiner.id());
         call("admit", () -> machine.admit(joiner, now()));
     }
 
-    /** Memory for a submission. */
+    /** Allocates a slab for a submission. */
     Slab slab(int length) {
         return sim.slabs().make(length);
     }

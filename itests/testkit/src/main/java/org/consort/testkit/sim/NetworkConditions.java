@@ -3,15 +3,15 @@ package org.consort.testkit.sim;
 /**
  * How the network behaves without faults.
  *
- * @param leastNanos shortest delay of a frame
- * @param mostNanos longest delay of a frame, except for spikes
- * @param spikeChance share of frames that take much longer; later frames on the same link are delayed, too
- * @param spikeNanos longest delay of such a frame
- * @param room frames in flight on one link before it answers BUSY
+ * @param leastNanos the shortest delay of a frame
+ * @param mostNanos the longest delay of a frame, except for latency spikes
+ * @param spikeChance the probability that a frame has a latency spike, which also delays later frames on the same link
+ * @param spikeNanos the longest delay of a frame in a latency spike
+ * @param room the number of frames that can be in flight on one link before the link returns BUSY
  */
 public record NetworkConditions(long leastNanos, long mostNanos, double spikeChance, long spikeNanos, int room) {
 
-    /** Delays of 0.5 to 2 ms, no spikes, and a high capacity. */
+    /** Returns a good network: delays of 0.5 to 2 ms, no latency spikes, and a high capacity. */
     public static NetworkConditions fair() {
         return new NetworkConditions(VirtualClock.MILLI / 2, 2 * VirtualClock.MILLI, 0, 0, 1 << 20);
     }

@@ -12,15 +12,15 @@ public final class Payloads {
 
     private static final int FIXED = Byte.BYTES + Long.BYTES + Byte.BYTES + Long.BYTES;
 
-    /** The padding counts in steps of 7, so it repeats after this many bytes. */
+    /** The period of the padding in bytes. Each padding byte is 7 more than the previous byte, modulo 256. */
     private static final int PERIOD = 256;
 
-    /** The inverse of 7, modulo the period. */
+    /** The multiplicative inverse of 7, modulo the period. */
     private static final int INVERSE = 183;
 
     /**
-     * Padding is copied and compared in pieces of this size, a multiple of the period. Byte by byte, it took a tenth of
-     * a simulation.
+     * The size of the pieces in which padding is copied and compared, a multiple of the period. Processing it byte by
+     * byte took a tenth of a simulation's running time.
      */
     private static final int PIECE = 16 * PERIOD;
 
@@ -73,7 +73,7 @@ public final class Payloads {
         return Optional.of(tag);
     }
 
-    /** A digest of a state and one more item. */
+    /** Returns a new digest that combines the digest of a state with one more item. */
     public static long mix(long state, long item) {
         long z = state * 0x9E3779B97F4A7C15L + item + 0x632BE59BD9B4E019L;
         z = (z ^ z >>> 30) * 0xBF58476D1CE4E5B9L;
@@ -86,7 +86,7 @@ public final class Payloads {
         return mix(mix(digest, tag.level().ordinal()), tag.number());
     }
 
-    /** One piece of padding, or less. Its first byte depends on the submission. */
+    /** Returns one piece of padding, truncated to {@code maxBytes}. Its first byte depends on the submission. */
     private static ByteBuffer padding(SubmissionTag tag, int maxBytes) {
         long first = tag.number() * 31 + tag.origin().incarnation();
         return ByteBuffer.wrap(PADDING, Math.floorMod(first * INVERSE, PERIOD), Math.min(maxBytes, PIECE));

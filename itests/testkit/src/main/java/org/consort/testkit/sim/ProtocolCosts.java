@@ -3,20 +3,20 @@ package org.consort.testkit.sim;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * What an atomic message costs with a protocol, measured in the simulator. The same arguments give the same figures on
- * any machine.
+ * The cost of one atomic message with a protocol, measured in the simulator. The same arguments give the same figures
+ * on any machine.
  *
- * <p>The members send one message at a time, so nothing is batched. This is the case that the literature analyzes. Each
- * member sends once after each member, and the figures are the means. Every frame takes {@link #HOP_NANOS}, whatever
- * its size, and processing takes no time. The protocol has its default settings.
+ * <p>The members send one message at a time, so nothing is batched. This is the case that the literature analyzes.
+ * Every ordered pair of consecutive senders occurs once, and the figures are the means over all messages. Every frame
+ * takes {@link #HOP_NANOS}, whatever its size, and processing takes no time. The protocol has its default settings.
  *
  * @param frames the frames that all members send for one message
  * @param bytes the size of these frames, without the headers of the host and the transport
  * @param busiestLinkShare the largest share of these bytes that one member sends over its network link, from 0 to 1
  * @param hops the time from the submission until the last member has delivered the message, in hops
  * @param crashPauseNanos the time from the crash of the {@linkplain org.consort.spi.protocol.Protocol#leader leader}
- *     until the survivors have delivered a new message of each survivor. They learn of the crash after one hop, so this
- *     does not include the time to detect a silent member
+ *     until the survivors have delivered a new message from each survivor. The survivors learn of the crash after one
+ *     hop, so this does not include the time to detect a silent member
  */
 public record ProtocolCosts(double frames, double bytes, double busiestLinkShare, double hops, long crashPauseNanos) {
 
@@ -33,7 +33,7 @@ public record ProtocolCosts(double frames, double bytes, double busiestLinkShare
     public static final int MAX_MEMBERS = 16;
 
     /**
-     * Runs a group on the calling thread, and checks every property of the run.
+     * Measures the costs by simulating a group on the calling thread, and checks every property of the run.
      *
      * @throws IllegalArgumentException if the number of members is out of range, or the protocol is not
      *     {@linkplain ProtocolFactory#isDeterministic deterministic}

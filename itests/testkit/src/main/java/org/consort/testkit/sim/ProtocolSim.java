@@ -21,9 +21,9 @@ import org.consort.testkit.check.History;
 import org.consort.testkit.check.Property;
 
 /**
- * Simulates bare protocol machines through one schedule, and checks every property. A minimal host and a simulated
- * network run on the calling thread. The same schedule always gives the same run. A protocol that is not
- * {@linkplain ProtocolFactory#isDeterministic deterministic} gets the same faults and checks, but in real time.
+ * Simulates bare protocol instances, without the real host, through one schedule, and checks every property. A minimal
+ * host and a simulated network run on the calling thread. The same schedule always gives the same run. A protocol that
+ * is not {@linkplain ProtocolFactory#isDeterministic deterministic} gets the same faults and checks, but in real time.
  *
  * <p>{@link #run} performs a complete run. To control the run from a test, create a simulation, call {@link #start},
  * drive it with {@link #until} and {@link #inject}, and then call {@link #result}.
@@ -68,12 +68,12 @@ public final class ProtocolSim {
         this.injector = new ProtocolFaultInjector(this, processes);
     }
 
-    /** Runs a schedule; if it fails, runs it again to trace it. */
+    /** Runs a schedule. If the run fails, repeats it with tracing enabled. */
     public static SimResult run(ProtocolFactory factory, Schedule schedule) {
         return run(new TestedProtocol(factory), schedule);
     }
 
-    /** Runs a schedule; if it fails, runs it again to trace it. */
+    /** Runs a schedule. If the run fails, the result includes a trace. */
     public static SimResult run(TestedProtocol protocol, Schedule schedule) {
         if (!protocol.protocol().isDeterministic()) {
             return runOnce(protocol, schedule, Trace.last(TRACE_LINES));
@@ -98,7 +98,7 @@ public final class ProtocolSim {
         return sim.result();
     }
 
-    /** Bootstraps the group with all its members and plans the faults. */
+    /** Bootstraps the group with all its members, and schedules the faults. */
     public void start() {
         if (isRealTime()) {
             clock.followRealTime();
@@ -144,17 +144,17 @@ public final class ProtocolSim {
         return new SimResult(schedule, failure, history, clock.ran(), clock.nowNanos(), trace.lines());
     }
 
-    /** Whether the run takes real time, because the protocol has its own threads. */
+    /** Returns true if the simulation runs in real time, because the protocol has its own threads. */
     public boolean isRealTime() {
         return !protocol.protocol().isDeterministic();
     }
 
-    /** Virtual time. */
+    /** Returns the simulation's virtual clock. */
     public VirtualClock clock() {
         return clock;
     }
 
-    /** What happened so far. */
+    /** Returns the events that have been recorded so far. */
     public History history() {
         return history;
     }
@@ -164,45 +164,49 @@ public final class ProtocolSim {
         return processes.host(name).orElseThrow().submitter.enqueue(level);
     }
 
-    /** The view that a node is in, empty if it is in none. */
+    /** Returns a node's current view, or empty if the node is not in a view. */
     public Optional<View> view(String name) {
         return processes.host(name).flatMap(MinimalHost::view);
     }
 
-    /** The machine of a node that is alive. */
+    /** Returns the protocol instance of a live node. */
     public Protocol machine(String name) {
         return processes.host(name).orElseThrow().machine();
     }
 
-    /** Calls the machine of a node as its host would. */
+    /** Schedules a call to a node's protocol instance, which runs in the same way as a call from its host. */
     public void call(String name, java.util.function.Consumer<Protocol> call) {
         MinimalHost host = processes.host(name).orElseThrow();
         host.simThread().post(() -> host.call("test", () -> call.accept(host.machine())));
     }
 
-    /** All reasons for a stall that a node's machine has reported, oldest first. */
+    /** Returns all reasons for a stall that a node's protocol instance has reported, oldest first. */
     public List<String> stalls(String name) {
         return processes.host(name).map(MinimalHost::stalls).orElse(List.of());
     }
 
-    /** The current reason why a node's machine is stalled. */
+    /**
+     * Returns the reason why a node's protocol instance is currently stalled, or an empty string if it is not stalled.
+     */
     public String stalled(String name) {
         return processes.host(name).map(MinimalHost::whyStalled).orElse("");
     }
 
-    /** How many frames each living node has sent, by name. */
+    /** Returns the number of frames that each live node has sent, by node name. */
     public Map<String, Long> sends() {
         Map<String, Long> sends = new LinkedHashMap<>();
         processes.hosts().forEach(host -> sends.put(host.id().name(), host.sends()));
         return sends;
     }
 
-    /** The tallies that were collected. */
+    /** Returns the tallies of votes that the protocol instances have collected so far. */
     public List<Tally> tallies() {
         return tallies;
     }
 
-    /** Passes a forged frame to a node's machine. The machine may reject the frame, but must keep working. */
+    /**
+     * Passes a forged frame to a node's protocol instance. The instance may reject the frame, but must keep working.
+     */
     public void forge(String from, String to, ByteBuffer body) {
         processes
                 .host(from)
@@ -228,7 +232,7 @@ public final class ProtocolSim {
         void sent(MemberId from, MemberId to, ByteBuffer body);
     }
 
-    // For the hosts.
+    // The following methods are used by the simulated hosts.
 
     void tapped(MemberId from, MemberId to, ByteBuffer body) {
         tap.sent(from, to, body);
@@ -302,7 +306,10 @@ public final class ProtocolSim {
                 && !network.isCut(peer, self);
     }
 
-    /** True if a dead member took part in no decision without another one, which is in this view. */
+    /**
+     * Returns true if a member has provably crashed, and took part in no decision that excluded the other member.
+     * {@code present} is the other member's current view.
+     */
     boolean diedInContact(MemberId dead, MemberId other, View present) {
         return processes.hasCrashEvidence(dead)
                 && processes
@@ -311,7 +318,7 @@ public final class ProtocolSim {
                         .isPresent();
     }
 
-    /** True if a process can know for sure that a peer is dead. */
+    /** Returns true if the process {@code self} can obtain proof that the peer has crashed. */
     boolean isProvenDead(MemberId self, MemberId peer) {
         return !network.isCut(peer, self) && !network.isCut(self, peer) && processes.hasCrashEvidence(peer);
     }
@@ -337,7 +344,10 @@ public final class ProtocolSim {
         return new View(77, 1, 1, schedule.policy(), quorumOf, ids.size(), members);
     }
 
-    /** Whether the processes still submit and read after this time. The load ends with the faults at the latest. */
+    /**
+     * Returns true if the processes will still be submitting and reading after this delay. The load ends at the latest
+     * when the faults end.
+     */
     boolean isUnderLoadAfter(long nanos) {
         return !processes.haveFaultsEnded()
                 && clock.nowNanos() + nanos < schedule.load().millis() * VirtualClock.MILLI;
@@ -347,7 +357,8 @@ public final class ProtocolSim {
         long giveUpAt = clock.nowNanos() + SETTLE_NANOS;
         do {
             until(giveUpAt, processes::isQuiescent);
-            // Frames that nobody waits for may still be in flight, so the group must stay quiescent for a while.
+            // Frames that no member is waiting for may still be in flight, so require the group to stay quiescent for a
+            // grace period.
             until(clock.nowNanos() + GRACE_NANOS, () -> false);
         } while (!processes.isQuiescent() && clock.nowNanos() < giveUpAt && failure.isEmpty());
     }

@@ -22,7 +22,7 @@ final class Quiescence {
         return liveness;
     }
 
-    /** All faults have ended. */
+    /** Starts the wait for quiescence. Called when all faults have ended. */
     void begins() {
         beganNanos = now();
     }
@@ -31,7 +31,10 @@ final class Quiescence {
         return sim.context().clock.nowNanos();
     }
 
-    /** No member can continue, and that is allowed. */
+    /**
+     * Returns true if, some time after the last fault, no member can continue and the group is allowed to be in that
+     * state.
+     */
     boolean isBlocked() {
         boolean timedOut = beganNanos > 0 && now() - beganNanos > TIMEOUT_NANOS;
         List<SimNode> alive = sim.alive();
@@ -39,9 +42,10 @@ final class Quiescence {
     }
 
     /**
-     * A group in memory does not wait when all nodes are back, since that could bring nothing back. The exceptions are
-     * a static policy, which names the nodes that have to be there, and a node whose disk was replaced: it does not
-     * know who else had the state.
+     * Returns true if the group may still have a reason to wait. An in-memory group must not wait once all nodes are
+     * running again, because waiting could not recover any more state. The exceptions are a static policy, which names
+     * the nodes that must be present, and a node whose disk was replaced, because it has no record of which other
+     * members had the state.
      */
     private boolean mayWait(int alive) {
         return sim.plan().durable()
@@ -51,8 +55,8 @@ final class Quiescence {
     }
 
     /**
-     * All members agree on who is in the group and on its state, and none waits for anything; or no member can
-     * continue.
+     * Returns true if all members agree on the view and the state and have no pending requests, or if the group is
+     * legitimately blocked or lost.
      */
     boolean isQuiescent() {
         if (sim.isLost() || isBlocked()) {

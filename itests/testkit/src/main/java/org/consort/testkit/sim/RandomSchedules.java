@@ -9,8 +9,8 @@ import java.util.Set;
 import org.consort.View;
 
 /**
- * Generates a schedule from a seed: how many members, which policy, which network conditions, which load, and which
- * faults.
+ * Generates a random schedule from a seed. The seed determines the number of members, the policy, the network
+ * conditions, the load and the faults.
  */
 public final class RandomSchedules {
 
@@ -27,13 +27,13 @@ public final class RandomSchedules {
         spanMillis = random.between(600, 2_000);
     }
 
-    /** The schedule of a seed; its protocol has no settings yet. */
+    /** Returns the schedule of this seed, without any protocol settings. */
     public static Schedule of(long seed) {
         RandomSchedules schedules = new RandomSchedules(seed);
         return schedules.draw(seed, schedules.random.chance(0.5) ? 3 : (int) schedules.random.between(1, MAX_MEMBERS));
     }
 
-    /** Like {@link #of}, with 9 to 64 members. Each of them submits less, so that a run does not take too long. */
+    /** Like {@link #of}, but with 9 to 64 members. Each member submits less, so that a run does not take too long. */
     public static Schedule ofLargeGroup(long seed) {
         RandomSchedules schedules = new RandomSchedules(seed);
         int members = (int) schedules.random.between(9, schedules.random.chance(0.5) ? 16 : 64);
@@ -43,7 +43,7 @@ public final class RandomSchedules {
                 new Schedule.Load(load.millis(), (load.gapMicros() + 10_000) * members, 200, load.atomicShare()));
     }
 
-    /** The name of the n-th node, from 0: a to z, then aa, ab and so on. */
+    /** Returns the name of the n-th node, counting from 0: a to z, then aa, ab and so on. */
     public static String name(int n) {
         return (n < LETTERS ? "" : name(n / LETTERS - 1)) + (char) ('a' + n % LETTERS);
     }
@@ -68,7 +68,8 @@ public final class RandomSchedules {
     private void add(long at) {
         put(at, drawFault());
         if (random.chance(0.3)) {
-            // Another fault while the group is still busy with the first: cascades are the hard cases.
+            // Add a second fault while the group is still handling the first, because cascading faults are the hard
+            // cases.
             put(at + random.between(0, 60), drawFault());
         }
     }

@@ -21,8 +21,8 @@ import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
 /**
- * The model by which a {@link ClusterSim} sees the log: its state is a digest of all entries, and it records what
- * happens.
+ * The model through which a {@link ClusterSim} observes the log. Its state is a digest of all entries, and it records
+ * deliveries and views in the run's history.
  */
 final class RecordingModel implements StateMachine {
 
@@ -44,7 +44,7 @@ final class RecordingModel implements StateMachine {
         }
     }
 
-    /** The model's API: the recorder of its current incarnation. */
+    /** The model and its API object, which gives access to the recorder of the current incarnation. */
     static final class NodeModel implements Model {
         private final ClusterSim sim;
         private Optional<RecordingModel> now = Optional.empty();
@@ -165,7 +165,8 @@ final class RecordingModel implements StateMachine {
         boolean known = view.filter(next::equals).isPresent() || first && sim.hasRecorded(self, next);
         view = Optional.of(next);
         if (known) {
-            // This version of the model took over in the middle of an incarnation.
+            // The view is already recorded, because this version of the model took over in the middle of an
+            // incarnation.
             return;
         }
         sim.recordEvent(

@@ -14,7 +14,7 @@ import org.consort.View;
  * @param policy the group's policy
  * @param settings the protocol's settings
  * @param conditions how the network behaves without faults
- * @param load what the nodes submit
+ * @param load the requests that the nodes generate
  * @param faults the faults and their times
  */
 public record Schedule(
@@ -29,19 +29,19 @@ public record Schedule(
     /** A fault and its time, in milliseconds from the start. */
     public record Timed(long atMillis, Fault fault) {}
 
-    /** A fault at this time. */
+    /** Pairs a fault with its time, in milliseconds from the start. */
     public static Timed at(long millis, Fault fault) {
         return new Timed(millis, fault);
     }
 
     /**
-     * What every node submits while it is a member.
+     * The requests that every node generates while it is a member.
      *
      * @param millis how long the load lasts
      * @param gapMicros the average time between two submissions of one node
-     * @param bytes size of the largest payload
-     * @param atomicShare share of level ATOMIC; the rest is BEST_EFFORT and RELIABLE
-     * @param readGapMicros the average time between two reads of one node; 0 if it does not read
+     * @param bytes the size of the largest payload
+     * @param atomicShare the fraction of submissions at the level ATOMIC; the rest are BEST_EFFORT or RELIABLE
+     * @param readGapMicros the average time between two reads of one node; 0 if the nodes do not read
      */
     public record Load(long millis, long gapMicros, int bytes, double atomicShare, long readGapMicros) {
 
@@ -89,7 +89,7 @@ public record Schedule(
         return new Schedule(seed, members, policy, settings, conditions, other, faults);
     }
 
-    /** Returns a copy with these faults instead. */
+    /** Returns a copy whose faults are replaced by the given faults. */
     public Schedule faults(Timed... others) {
         return new Schedule(seed, members, policy, settings, conditions, load, List.of(others));
     }
@@ -102,7 +102,7 @@ public record Schedule(
         return new Schedule(seed, members, policy, settings, conditions, load, all);
     }
 
-    /** True if both halves of a partition may continue. */
+    /** Returns true if this schedule allows both sides of a partition to continue on separate timelines. */
     public boolean divergent() {
         return faults.stream().anyMatch(t -> t.fault() instanceof Fault.Force)
                 || policy == View.Policy.LAST_SURVIVOR && !faults.stream().allMatch(t -> isHarmless(t.fault()));

@@ -18,28 +18,29 @@ public final class SeededRandom {
     }
 
     /**
-     * An independent generator, so that one part of a run can draw more numbers without changing what another draws.
+     * Returns an independent generator, so that one part of a run can draw more numbers without changing the numbers
+     * that another part draws.
      */
     public SeededRandom split() {
         return new SeededRandom(random.split());
     }
 
-    /** True with this probability. */
+    /** Returns true with the given probability. */
     public boolean chance(double probability) {
         return random.nextDouble() < probability;
     }
 
-    /** A number from the first to the last, both included. */
+    /** Returns a random number between {@code first} and {@code last}, inclusive. */
     public long between(long first, long last) {
         return first >= last ? first : random.nextLong(first, last + 1);
     }
 
-    /** A number from 0 to below the bound. */
+    /** Returns a random number from 0 (inclusive) to the bound (exclusive). */
     public int below(int bound) {
         return random.nextInt(bound);
     }
 
-    /** Any number. */
+    /** Returns a random number from the whole range of {@code long}. */
     public long any() {
         return random.nextLong();
     }

@@ -22,7 +22,7 @@ public final class Seeds {
 
     private Seeds() {}
 
-    /** Consecutive seeds that run as one test, including both ends. */
+    /** A range of consecutive seeds that run as one test. Both ends are inclusive. */
     public record Chunk(long first, long last) {
 
         /** Runs a test with each seed, in ascending order. */
@@ -58,7 +58,10 @@ public final class Seeds {
                 .mapToObj(first -> new Chunk(first, Math.min(last, first + CHUNK - 1)));
     }
 
-    /** Returns a {@linkplain #scaled scaled} number of fresh seeds, and prints their range after the name. */
+    /**
+     * Returns a {@linkplain #scaled scaled} number of fresh seeds, and prints their range, labelled with the given
+     * name.
+     */
     public static LongStream fresh(String name, int count) {
         String isWanted = System.getProperty("consort.fresh", "true");
         if (isWanted.equals("false")) {

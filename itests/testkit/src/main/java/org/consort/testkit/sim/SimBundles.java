@@ -16,10 +16,13 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
-/** The bundles that are active in a process of a {@link SimMachine}. The highest version of each is preferred. */
+/**
+ * The bundles that are active in a process of a {@link SimMachine}. If several versions of a module are active, the
+ * highest version is preferred.
+ */
 final class SimBundles implements ModuleRegistry {
 
-    /** One start of one version of a module. */
+    /** One version of a module, from the time it is started until it is stopped. */
     static final class Bundle {
         final SimMachine.Module module;
         final int version;
@@ -70,7 +73,10 @@ final class SimBundles implements ModuleRegistry {
 
     private final List<Bundle> active = new ArrayList<>();
 
-    /** Starts a bundle. Unless it is watched, its service is the factory itself, which is faster. */
+    /**
+     * Starts a bundle. If {@code isWatched} is true, its factory is wrapped to detect calls after the bundle has
+     * stopped. Otherwise its service is the factory itself, which is faster.
+     */
     Bundle start(SimMachine.Module module, int version, Object real, boolean isWatched) {
         Bundle bundle = new Bundle(module, version);
         if (isWatched && real instanceof ModelFactory model) {

@@ -18,12 +18,15 @@ import org.consort.spi.transport.CrashEvidence;
 import org.consort.spi.transport.GroupThread;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** One group's use of a {@link SimTransport}. */
+/** The channel of one group on a {@link SimTransport}. */
 final class SimChannel implements Channel, GroupThread, SimEndpoint {
 
     private static final long SILENCE_NANOS = 150 * VirtualClock.MILLI;
 
-    /** An outgoing link: the peer, its address, and whether it was ever up since the peer last said goodbye. */
+    /**
+     * The state of an outgoing link: the peer's address, and whether the link has been up since the peer last closed
+     * its channel in an orderly way.
+     */
     private static final class Link {
         final String address;
         boolean wasConnected;
@@ -75,7 +78,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         return context.network.conditions().delay(random);
     }
 
-    // The channel.
+    // Implementation of Channel.
 
     @Override
     public GroupThread thread() {
@@ -131,8 +134,8 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         if (open) {
             open = false;
             process.remove(use, this);
-            // Sends goodbyes, after which a closed port proves nothing. They may be lost if the transport closes
-            // abruptly.
+            // Announce the orderly close to the peers, so that they do not take the closed port for a crash. The
+            // announcements may be lost if the transport closes abruptly.
             for (SimProcess other : context.processes()) {
                 if (!process.isClosingTransport() || random.chance(0.5)) {
                     other.channel(use).ifPresent(channel -> channel.goodbye(id()));
@@ -172,7 +175,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         }
     }
 
-    // Dialling.
+    // Establishing connections.
 
     private void redial(MemberId peer, Link link) {
         long wait = Math.min(request.probeNanos(), 100 * VirtualClock.MILLI) + delay();
@@ -195,7 +198,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         boolean closed = refusal.get() == ConnectFailure.NOBODY;
         boolean replaced = refusal.get() == ConnectFailure.OTHER_MEMBER
                 && channelAt(link.address).orElseThrow().id().succeeds(peer);
-        // A later incarnation proves that the earlier one ended, even after a goodbye.
+        // A later incarnation proves that the earlier incarnation has ended, even if that one closed in an orderly way.
         if (link.wasConnected && closed || replaced && !link.succeeded) {
             link.wasConnected = false;
             link.succeeded = replaced;
@@ -208,7 +211,9 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         redial(peer, link);
     }
 
-    /** Tells the handler that a member is proven dead; as a fault, also when it is alive. */
+    /**
+     * Reports crash evidence for a member to the handler. Fault injection also calls this for members that are alive.
+     */
     void prove(MemberId peer, CrashEvidence evidence) {
         post(() -> {
             context.trace.add(context.clock.nowNanos(), () -> id() + " has evidence of " + peer + ": " + evidence);
@@ -222,7 +227,10 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
                 .flatMap(process -> process.channel(use));
     }
 
-    /** A port of another transport does not understand the handshake. */
+    /**
+     * Returns true if the address belongs to this channel's transport. A port of another transport would not understand
+     * the handshake.
+     */
     private boolean isOwnTransport(String address) {
         return address.equals(SimContext.address(use.transport(), SimContext.nodeAt(address)));
     }
@@ -232,7 +240,10 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
                 .or(() -> handshakeFailure(channelAt(address).orElseThrow(), wanted));
     }
 
-    /** Empty if a channel of the group is in reach at this address. */
+    /**
+     * Returns the reason why a connection to this address would fail, or empty if a channel of this group is reachable
+     * there.
+     */
     private Optional<ConnectFailure> connectFailure(String address) {
         String node = SimContext.nodeAt(address);
         Optional<SimProcess> target = context.at(address);
@@ -280,7 +291,8 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
             context.clock.after(delay() + delay() + timeoutNanos, () -> answer(address, answered));
             return;
         }
-        // A process listens there: it answers when its thread gets to it, if that is in time.
+        // A process is listening at the address. It responds when its thread runs the task, unless the timeout expires
+        // first.
         SimChannel channel = channelAt(address).orElseThrow();
         context.clock.after(
                 delay(),
@@ -314,18 +326,18 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         return Optional.of(SimCrashReporter.message(use, id(), content));
     }
 
-    /** Another process has reported the death of a member. */
+    /** Passes another process's crash report to the handler. Returns false if this channel is closed. */
     boolean reported(MemberId dead, byte[] content) {
         post(() -> handler.reported(dead, content));
         return open;
     }
 
-    /** Hands a frame up that has not come over a link. */
+    /** Passes a frame directly to the handler, as if it had arrived over a link. */
     void inject(MemberId from, ByteBuffer frame) {
         post(() -> handler.frame(from, Slab.of(frame), 0, frame.capacity()));
     }
 
-    /** Whether an outgoing link is up. */
+    /** Returns true if any outgoing link is up. */
     boolean isLinked() {
         return links.keySet().stream()
                 .anyMatch(peer ->
@@ -341,11 +353,11 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         });
     }
 
-    // The thread.
+    // Implementation of GroupThread.
 
     @Override
     public void execute(Runnable task) {
-        // In a closed channel too.
+        // Tasks still run after the channel is closed.
         simThread.post(() -> {
             if (process.runs()) {
                 task.run();
@@ -369,7 +381,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
         rearm();
     }
 
-    /** Resets the timer, since the clock has jumped or a new time was asked for. */
+    /** Reschedules the timer, after the clock has jumped or a new deadline was requested. */
     void rearm() {
         long mine = ++alarm;
         if (alarmAt != Long.MAX_VALUE) {

@@ -11,8 +11,8 @@ import java.util.function.Function;
 import org.consort.testkit.check.History;
 
 /**
- * What the simulated processes of one {@link ClusterSim} share: time, network, randomness, and who listens at which
- * address.
+ * The state that the simulated processes of one {@link ClusterSim} share: the clock, the network, the random generator,
+ * and the process that listens at each address.
  */
 final class SimContext {
 
@@ -41,7 +41,7 @@ final class SimContext {
         this.network = new SimNetwork(clock, random.split(), conditions, slabs);
     }
 
-    /** Where a node can be dialled on a transport. */
+    /** Returns the address of a node on a transport. */
     static String address(String transport, String node) {
         return transport + "-" + node;
     }
@@ -63,7 +63,7 @@ final class SimContext {
         clocksBehind.merge(node, millis, Long::sum);
     }
 
-    /** By how much the wall clock of a node's machine is behind. */
+    /** Returns how far the wall clock of a node's machine is behind. */
     long behindMillis(String node) {
         return clocksBehind.getOrDefault(node, 0L);
     }
@@ -72,7 +72,7 @@ final class SimContext {
         processes.put(process.host(), process);
     }
 
-    /** Nothing listens under this host name any more. */
+    /** Removes the process that was registered under this host name, so that nothing listens there any more. */
     void vacate(String host) {
         processes.remove(host);
     }

@@ -9,8 +9,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Reports the end of a simulated process to others, as far as the network lets it. It does not survive the end of the
- * whole machine.
+ * Sends the crash reports of a simulated process to other nodes, as far as the network allows. No reports are sent if
+ * the whole machine fails.
  */
 final class SimCrashReporter implements CrashReporter {
 
@@ -28,7 +28,7 @@ final class SimCrashReporter implements CrashReporter {
         this.random = process.context().random.split();
     }
 
-    /** The message with which a member's death is reported. */
+    /** Encodes the message that reports a member's crash. */
     static byte[] message(SimProcess.Use use, MemberId member, byte[] content) {
         return new ByteWriter()
                 .putText(use.transport())
@@ -68,7 +68,7 @@ final class SimCrashReporter implements CrashReporter {
         reports.clear();
     }
 
-    /** The process has ended, but its machine has not. */
+    /** Sends all registered reports. Called when the process has ended but its machine is still running. */
     void send() {
         reports.values().forEach(this::send);
     }

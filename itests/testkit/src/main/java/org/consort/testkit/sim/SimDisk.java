@@ -20,16 +20,16 @@ import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.runtime.FileLostException;
 
 /**
- * A node's disk, which outlives its processes. What is not forced may be lost, or torn at any byte, when the power
- * fails; when only the process dies, it stays. The disk can be full, and can fail to force a file; what that file got
- * is then never stable, however often it is forced again.
+ * A node's simulated disk, which outlives the node's processes. Data that has not been synced may be lost, or torn at
+ * any byte, in a power failure, but survives if only the process dies. The disk can be full, and an fsync can fail.
+ * After a failed fsync, the file's unsynced data never becomes durable, however often the fsync is retried.
  */
 final class SimDisk implements Disk {
 
-    /** Files take space in whole blocks. */
+    /** The block size. Files occupy whole blocks. */
     private static final int BLOCK_BYTES = 4096;
 
-    /** A file's bytes, and how many of them are stable. */
+    /** A file's bytes, and how many of them have been synced. */
     private static final class File {
         byte[] bytes = new byte[64];
         int length;
@@ -67,7 +67,12 @@ final class SimDisk implements Disk {
     private boolean isDamaged;
     private Optional<Map<String, byte[]>> image = Optional.empty();
 
-    /** @param directory has the real files that share this disk: spools and rescue files */
+    /**
+     * Creates an empty disk.
+     *
+     * @param directory the directory with the real files that also take space on this disk: spool files and rescue
+     *     files
+     */
     SimDisk(SeededRandom random, Path directory) {
         this.directory = directory;
         this.random = random;
@@ -91,7 +96,7 @@ final class SimDisk implements Disk {
         hangs = now;
     }
 
-    /** Whether an operation that has taken this long completes now. */
+    /** Returns true if an operation that has been waiting for this long can now complete. */
     boolean completes(boolean isSnapshot, long nanos) {
         return !hangs && (!isSnapshot || nanos >= snapshotNanos);
     }
@@ -100,7 +105,7 @@ final class SimDisk implements Disk {
         return directory;
     }
 
-    /** This disk as a second process sees it. */
+    /** Returns this disk as a second process would see it: locked by the first process. */
     SimDisk locked() {
         SimDisk other = new SimDisk(random.split(), directory);
         other.locked = true;
@@ -117,7 +122,10 @@ final class SimDisk implements Disk {
         }
     }
 
-    /** Something else takes all but this many bytes of the disk, or all that is free. */
+    /**
+     * Limits the disk's capacity to this many bytes, as if other data occupied the rest. If the node already uses more,
+     * no free space remains.
+     */
     void capacity(long bytes) {
         capacityBytes = bytes;
     }
@@ -126,7 +134,8 @@ final class SimDisk implements Disk {
         if (capacityBytes == Long.MAX_VALUE) {
             return capacityBytes;
         }
-        // Nothing stops a real file at the end of this disk. It fills the disk, but can't take space that others use.
+        // Real files are not bound by the simulated capacity. If they exceed it, treat the disk as exactly full, so
+        // that the free space is never negative.
         long used = usedBytes();
         capacityBytes = Math.max(capacityBytes, used);
         return capacityBytes - used;
@@ -153,7 +162,7 @@ final class SimDisk implements Disk {
         failures = times;
     }
 
-    /** Everything works again. */
+    /** Ends the faults that make the disk full, slow or hang, or make fsyncs fail. */
     void repair() {
         full = false;
         capacityBytes = Long.MAX_VALUE;
@@ -163,12 +172,12 @@ final class SimDisk implements Disk {
         hangs = false;
     }
 
-    /** Whether anything but its node has changed it since the directory was last moved away. */
+    /** Returns true if a fault has changed the disk's content since the disk was last wiped. */
     boolean isDamaged() {
         return isDamaged;
     }
 
-    /** The power fails: what is not stable may be lost. */
+    /** Simulates a power failure, in which data that has not been synced may be lost. */
     void losePower() {
         long back = undo.isEmpty() ? 0 : random.between(0, undo.size());
         for (int i = 0; i < back; i++) {
@@ -188,7 +197,7 @@ final class SimDisk implements Disk {
         }
     }
 
-    /** Zeroes or cuts off the end of the last log file. */
+    /** Overwrites the end of the last log file with zeros, or truncates the file. */
     void damageLogTail(boolean isTruncated) {
         files.keySet().stream()
                 .filter(name -> name.matches("[0-9-]+\\.log"))
@@ -220,14 +229,17 @@ final class SimDisk implements Disk {
         image.ifPresent(this::replace);
     }
 
-    /** Another disk with the content of the image. */
+    /** Returns a new disk with the content of the last image. */
     SimDisk fromImage() {
         SimDisk other = new SimDisk(random.split(), directory);
         other.replace(image.orElseThrow());
         return other;
     }
 
-    /** Flips a bit somewhere in what was stable long before; false if there is nothing to flip. */
+    /**
+     * Flips a random bit in data that was synced and precedes its file's last write. Returns false if there is no such
+     * data.
+     */
     boolean flip() {
         List<File> old = files.values().stream()
                 .filter(file -> Math.min(file.stable, file.lastWrite) > 0)
@@ -242,14 +254,14 @@ final class SimDisk implements Disk {
         return true;
     }
 
-    /** An operator moves the directory away. */
+    /** Removes all files, as if an operator had moved the directory away. */
     void wipe() {
         files.clear();
         undo.clear();
         isDamaged = false;
     }
 
-    /** Somebody replaces the files by copies of those on another disk. */
+    /** Replaces all files with copies of the files on another disk. */
     void copy(SimDisk other) {
         replace(other.content());
     }
@@ -336,7 +348,8 @@ final class SimDisk implements Disk {
 
     @Override
     public void close() {
-        // The node's next process uses this object, too, and starts only when this one has ended.
+        // Nothing to release: the node's next process reuses this object, and starts only after the current process has
+        // ended.
     }
 
     /** Appends to a file. */
@@ -382,7 +395,7 @@ final class SimDisk implements Disk {
 
         @Override
         public void close() {
-            // Closing does not make anything stable.
+            // Closing a file does not sync it.
         }
     }
 }

@@ -16,12 +16,15 @@ interface SimEndpoint {
         return "";
     }
 
-    /** Authenticates the other end of a link. */
+    /** Returns the authenticator that verifies the other end of a link, if links are authenticated. */
     default Optional<LinkAuthenticator> guard() {
         return Optional.empty();
     }
 
-    /** Takes a frame over: the endpoint releases the frame's slab, by {@link SimNetwork#done}. */
+    /**
+     * Receives a frame and takes ownership of it. The endpoint must release the frame's slab by calling
+     * {@link SimNetwork#done}.
+     */
     void arrived(MemberId from, FrameInFlight frame);
 
     void linkUp(MemberId peer);
@@ -32,7 +35,7 @@ interface SimEndpoint {
 
     default void inboundDown(MemberId peer, String why) {}
 
-    /** The peer's process is gone, and with it a link that was not up. */
+    /** Called when the peer's process has ended while the link to it was not up. */
     default void gone(MemberId peer) {}
 
     void writable(MemberId peer);

@@ -32,7 +32,7 @@ final class SimEnvironment implements Environment {
     private final SimJvm.Options options;
     private final List<SimThread> callbackThreads = new ArrayList<>();
 
-    /** For each role that is held, what has to run when it is released. */
+    /** The executor roles that a test has suspended, each with the actions to run when the role is released. */
     private final Map<String, List<Runnable>> held = new HashMap<>();
 
     private boolean mayBlock;
@@ -105,7 +105,7 @@ final class SimEnvironment implements Environment {
 
     @Override
     public void await(CompletableFuture<?> future, long limitNanos) {
-        // Nothing can block within an event: there, the simulation lets virtual time pass afterwards.
+        // A simulated task cannot block. Within a task, return at once; virtual time passes after the task has ended.
         VirtualClock clock = process.context().clock;
         if (!clock.isInTask()) {
             clock.runUntil(clock.nowNanos() + limitNanos, future::isDone);
@@ -162,7 +162,8 @@ final class SimEnvironment implements Environment {
     @Override
     public DataDirectory dataDirectory() {
         try {
-            // Creating a directory that exists costs an exception.
+            // Check first, because creating a directory that already exists throws an exception internally, which is
+            // slow.
             if (!Files.exists(directory.path())) {
                 Files.createDirectories(directory.path());
             }
@@ -172,7 +173,10 @@ final class SimEnvironment implements Environment {
         }
     }
 
-    /** An executor that takes its time before each task. One thread keeps the order of tasks, several don't. */
+    /**
+     * An executor that delays each task by a random time. With one thread, tasks run in order; with several threads,
+     * they may be reordered.
+     */
     private final class SimExecutor implements TaskExecutor {
         private final List<SimThread> simThreads;
         private final String role;
@@ -205,7 +209,10 @@ final class SimEnvironment implements Environment {
             return true;
         }
 
-        /** A task that waits for the disk holds up those behind it. */
+        /**
+         * Starts the tasks that are due, in order. A task that is waiting for the disk also delays the tasks queued
+         * after it.
+         */
         private void runDue(SimThread simThread, long waitedNanos) {
             while (!due.isEmpty() && process.runs()) {
                 List<Runnable> onRelease = held.get(role);

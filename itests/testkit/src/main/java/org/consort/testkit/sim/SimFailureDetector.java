@@ -9,8 +9,9 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * The failure detector of one process. It suspects members that it has not heard from for a while, rightly or not,
- * passes on evidence of crashes, and finds out late that the group continued without this process.
+ * The failure detector of one process. It suspects members that have been silent for a while, whether or not they are
+ * alive, and passes crash evidence to the protocol. It also detects, after a delay, that the group has continued
+ * without this process.
  */
 final class SimFailureDetector {
 
@@ -39,7 +40,7 @@ final class SimFailureDetector {
         tick();
     }
 
-    /** Suspects a member for a time, whatever is received from it. */
+    /** Suspects a member for the given time, even if frames from that member arrive. */
     void force(MemberId peer, long nanos) {
         forcedUntil.merge(peer, now() + nanos, Math::max);
     }
@@ -49,7 +50,7 @@ final class SimFailureDetector {
         forcedUntil.clear();
     }
 
-    /** Treats a member as proven dead. */
+    /** Reports to the protocol that a member has provably crashed. */
     void evidence(MemberId peer) {
         if (host.isMember() && host.view().orElseThrow().contains(peer) && proven.add(peer)) {
             sim.trace(() -> host.id() + " has evidence that " + peer + " is dead");
@@ -57,7 +58,10 @@ final class SimFailureDetector {
         }
     }
 
-    /** A dead member's crash report shows whether it helped the group to continue without this one. */
+    /**
+     * Notifies the protocol if a dead member took part in no decision that excluded this member. A real node learns
+     * this from the crash report.
+     */
     private void checkDiedInContact(MemberId dead) {
         if (proven.contains(dead)
                 && !inContact.contains(dead)
@@ -67,7 +71,7 @@ final class SimFailureDetector {
         }
     }
 
-    /** True if a dead member is known to have taken part in no decision without this one. */
+    /** Returns true if a dead member is known to have taken part in no decision that excluded this member. */
     boolean hasDiedInContact(MemberId peer) {
         return inContact.contains(peer);
     }
@@ -97,8 +101,8 @@ final class SimFailureDetector {
             heardAt.put(peer, now());
         }
         if (sim.isProvenDead(host.id(), peer) && !proven.contains(peer)) {
-            // After everything that has come in from it: a transport, too, reads a link to its end before it takes a
-            // closed port for a death.
+            // Queue the evidence after all frames that have arrived from the peer. A real transport also reads a link
+            // to its end before it treats a closed port as a crash.
             host.simThread().post(() -> evidence(peer));
             return;
         }
@@ -111,7 +115,7 @@ final class SimFailureDetector {
         }
     }
 
-    /** True if a member that can be reached has long been in a later view without this process. */
+    /** Returns true if a reachable member has been in a later view, which excludes this process, for a long time. */
     private boolean isStale() {
         View own = host.view().orElseThrow();
         boolean beaten = sim.membersThatReach(host.id()).stream().anyMatch(view -> supersedes(view, own));

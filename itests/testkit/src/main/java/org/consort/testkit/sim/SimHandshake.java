@@ -5,15 +5,15 @@ import java.util.Optional;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
- * The handshake of a link between two guarded ends, done at once: the time that it takes on the wire is in the link's
- * own delays.
+ * The handshake of an authenticated link. It completes instantly, because the link's own delays already account for its
+ * time on the wire.
  */
 record SimHandshake(LinkAuthenticator.Dialled dialled, LinkAuthenticator.Accepted accepted) {
 
     /**
      * Authenticates both ends, as a transport does.
      *
-     * @return empty if neither has an authenticator
+     * @return the completed handshake, or empty if neither end has an authenticator
      * @throws LinkAuthenticator.Denied if authentication fails
      */
     static Optional<SimHandshake> of(SimEndpoint from, SimEndpoint to) throws LinkAuthenticator.Denied {

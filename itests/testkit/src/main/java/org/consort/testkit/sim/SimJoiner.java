@@ -6,7 +6,10 @@ import java.util.Optional;
 import org.consort.Member;
 import org.consort.View;
 
-/** Brings one process into the group: asks a reachable member repeatedly, until some view has the process in it. */
+/**
+ * Joins one process to the group. It repeatedly asks a reachable member to admit the process, until a view contains the
+ * process.
+ */
 final class SimJoiner {
 
     /** How long a sponsor waits for a joiner that has lost the link to a member. */
@@ -55,7 +58,10 @@ final class SimJoiner {
         scheduleRetry();
     }
 
-    /** As a node does whose sponsor has died or given it up. The others may have counted this process as a member. */
+    /**
+     * Abandons the join, as a real node does when its sponsor has died or has given up on it. The members are notified,
+     * because they may already have counted this process as a member.
+     */
     private void giveUp() {
         sim.crash(host);
         for (MinimalHost member : sim.members()) {
@@ -67,7 +73,10 @@ final class SimJoiner {
         }
     }
 
-    /** A sponsor asks for a view with the joiner only when the joiner has links both ways with every member. */
+    /**
+     * Asks the member to admit this process. Like a real sponsor, it does so only if the joiner has links in both
+     * directions with every member.
+     */
     private void ask(MinimalHost member) {
         View view = member.view().orElseThrow();
         boolean linked = view.members().stream()

@@ -9,8 +9,8 @@ import org.consort.host.base.runtime.Environment;
 import org.consort.spi.transport.Transport;
 
 /**
- * A process on a {@link SimMachine} that runs no container. The caller installs modules, opens a node, and tells the
- * host when the modules have changed. This allows tests of single steps that a container would run in one go.
+ * A process on a {@link SimMachine} that runs no container. The caller installs modules, opens a node, and notifies the
+ * host when the modules have changed. This lets tests run steps individually that a container would run together.
  */
 public final class SimJvm {
 
@@ -36,7 +36,7 @@ public final class SimJvm {
         return ConsortNode.open(settings, bundles, environment);
     }
 
-    /** The threads, clocks and files that its node uses. */
+    /** Returns the threads, clocks and files that this process's node uses. */
     public Environment environment() {
         return environment;
     }
@@ -46,7 +46,10 @@ public final class SimJvm {
         bundles.startHighest(SimBundles.moduleOf(factory), factory);
     }
 
-    /** Opens and installs a transport. Its address is {@code NAME-HOST}; the type {@code tls} claims to have TLS. */
+    /**
+     * Opens and installs a transport, whose address is {@code NAME-HOST}. A transport of the type {@code tls} reports
+     * that it uses TLS.
+     */
     public void openTransport(String name, String type) {
         bundles.startHighest(new SimMachine.Module(Fault.Part.TRANSPORT, name), new SimTransport(process, name, type));
     }
@@ -71,9 +74,9 @@ public final class SimJvm {
     }
 
     /**
-     * Keeps an executor from running its tasks, as a task that does not return would.
+     * Suspends an executor, as if it were stuck in a task that does not return.
      *
-     * @param role the end of the executor's name, such as {@code callbacks} or {@code transfer}
+     * @param role the last part of the executor's name, such as {@code callbacks} or {@code transfer}
      */
     public void hold(String role) {
         environment.hold(role);
@@ -85,34 +88,34 @@ public final class SimJvm {
     }
 
     /**
-     * Sets what {@link Environment#mayBlock} answers. No simulated task can wait, so an executor that would wait has to
-     * be {@linkplain #hold held} while this is true.
+     * Sets the result of {@link Environment#mayBlock}. A simulated task cannot block, so while this is true, any
+     * executor that would block must be {@linkplain #hold held}.
      */
     public void setMayBlock(boolean mayBlock) {
         environment.setMayBlock(mayBlock);
     }
 
-    /** Hands a frame to the process's channels, as if a member had sent it. */
+    /** Passes a frame to the process's channels, as if a member had sent it. */
     public void receive(MemberId from, ByteBuffer frame) {
         process.channels().forEach(channel -> channel.inject(from, frame));
     }
 
-    /** Hands a crash report to the process's channels, as if the reporter of a member had sent it. */
+    /** Passes a crash report to the process's channels, as if a member's crash reporter had sent it. */
     public void receiveCrashReport(MemberId dead, byte[] content) {
         process.channels().forEach(channel -> channel.reported(dead, content));
     }
 
-    /** Whether its crash reporter has something to send when the process dies. */
+    /** Returns true if this process's crash reporter has reports to send when the process dies. */
     public boolean hasCrashReports() {
         return process.reporter().hasReports();
     }
 
-    /** Makes its crash reporter forget what it has been given so far. */
+    /** Discards all reports that are registered with this process's crash reporter. */
     public void dropCrashReports() {
         process.reporter().clear();
     }
 
-    /** Whether a link from this process is up on the transport with this name. */
+    /** Returns true if this process has an outgoing link that is up on the transport with this name. */
     public boolean isLinked(String transport) {
         return process.channels().stream().anyMatch(channel -> channel.path().equals(transport) && channel.isLinked());
     }

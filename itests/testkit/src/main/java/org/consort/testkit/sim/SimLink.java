@@ -38,7 +38,7 @@ final class SimLink {
         this.capacity = network.conditions().room();
     }
 
-    /** Dials until the link is up. */
+    /** Keeps trying to connect until the link is up. */
     void dial() {
         long attempt = ++attempts;
         network.clock().after(delay(), () -> connect(attempt));
@@ -52,7 +52,7 @@ final class SimLink {
         return up && inFlight.size() < capacity;
     }
 
-    /** A link has room for this many frames from now on. */
+    /** Sets the number of frames that can be in flight on this link. */
     void capacity(int frames) {
         capacity = frames;
         signalWritable();
@@ -85,7 +85,7 @@ final class SimLink {
         network.clock().at(lastArrival, () -> arrive(attempt));
     }
 
-    /** Breaks the link now: what has not arrived is lost. */
+    /** Breaks the link immediately. Frames that have not arrived yet are lost. */
     void breakLink(String why) {
         inFlight.forEach(network::done);
         inFlight.clear();
@@ -101,7 +101,7 @@ final class SimLink {
         redial(attempts);
     }
 
-    /** The receiver learns that a link broke, unless another has replaced it by then. */
+    /** Notifies the receiver that a connection broke, unless a newer connection has replaced it. */
     private void drop(long attempt, String why) {
         if (attempt != NONE && accepted == attempt) {
             accepted = NONE;
@@ -109,7 +109,9 @@ final class SimLink {
         }
     }
 
-    /** The path was cut: both ends notice it after a while. */
+    /**
+     * Called when the network path is cut. The link breaks after a random delay, unless the path has healed by then.
+     */
     void cut() {
         long attempt = attempts;
         network.clock().after(random.between(5, 300) * VirtualClock.MILLI, () -> {
@@ -119,14 +121,14 @@ final class SimLink {
         });
     }
 
-    /** The path has healed. The link breaks if it lost frames meanwhile. */
+    /** Called when the network path has healed. The link breaks if it lost frames during the cut. */
     void healed() {
         if (lossy) {
             breakLink("lost frames");
         }
     }
 
-    /** One end is gone permanently; what the sender had sent may still arrive. */
+    /** Closes the link permanently, because one end is gone. Frames that were already sent may still arrive. */
     void end() {
         wanted = false;
         if (!up) {
@@ -211,7 +213,10 @@ final class SimLink {
         }
     }
 
-    /** Copies into a separate slab, not at its beginning, as frames come in a transport's read buffer. */
+    /**
+     * Copies a frame into its own slab at a random offset, because frames in a real transport's read buffer begin at
+     * arbitrary offsets too.
+     */
     private FrameInFlight wrap(Frame frame) {
         int offset = random.below(5);
         FrameInFlight frameInFlight = network.wrap(offset, frame.length());

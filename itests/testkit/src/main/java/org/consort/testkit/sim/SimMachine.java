@@ -27,8 +27,8 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * A machine of a {@link SimSite}. It has a disk, and may run a container with one node in one group. The methods that
- * take time return at once. Their futures never complete if the process dies first.
+ * A machine of a {@link SimSite}. It has a disk, and may run a container with one node in one group. Methods that take
+ * simulated time return a future at once. That future never completes if the process dies first.
  */
 public final class SimMachine {
 
@@ -56,27 +56,27 @@ public final class SimMachine {
         factories.put(TRANSPORT, owner -> new SimTransport(owner, SimTransport.TYPE));
     }
 
-    /** The name of its node. */
+    /** Returns the name of this machine's node. */
     public String name() {
         return name;
     }
 
-    /** Its entry in the setting {@code seeds}. */
+    /** Returns this machine's address, as it appears in the setting {@code seeds}. */
     public String address() {
         return SimContext.address(SimTransport.TYPE, name);
     }
 
-    /** The directory that has its rescue files. */
+    /** Returns the node's data directory, which contains its rescue files. */
     public Path dataDirectory() {
         return disk.directory();
     }
 
-    /** Whether it has a process. */
+    /** Returns true if a process is running on this machine. */
     public boolean runs() {
         return process.isPresent();
     }
 
-    /** Empty unless the host's bundle is running. */
+    /** Returns the node's group, or empty if the host's bundle is not running. */
     public Optional<Group> group() {
         return container.map(running -> running.group);
     }
@@ -86,7 +86,10 @@ public final class SimMachine {
         container.ifPresent(running -> running.thread.post(task));
     }
 
-    /** Starts a process, unless one runs. The transport in the settings is replaced. */
+    /**
+     * Starts a process with a container that joins the group, unless a process is already running. The simulated
+     * transport replaces the transport in the settings.
+     */
     public void start(GroupSettings settings) {
         if (process.isEmpty()) {
             process = Optional.of(new SimProcess(context, name));
@@ -97,7 +100,7 @@ public final class SimMachine {
     /**
      * Starts a process without a container.
      *
-     * @throws IllegalStateException if a process runs
+     * @throws IllegalStateException if a process is already running
      */
     public SimJvm launch(SimJvm.Options options) {
         if (process.isPresent()) {
@@ -113,8 +116,8 @@ public final class SimMachine {
     }
 
     /**
-     * Ends the process at once. Without power, the machine stays silent until it is started, and the disk loses what is
-     * not stable.
+     * Kills the process at once. If the machine also loses power, it stays silent until it is started again, and the
+     * disk may lose data that was not synced.
      */
     public void kill(boolean losesPower) {
         process.ifPresent(running -> running.kill(!losesPower));
@@ -125,7 +128,7 @@ public final class SimMachine {
         }
     }
 
-    /** Ends the process without closing its connections, so that they outlive it. */
+    /** Ends the process without closing its connections, so that its peers still see them as open. */
     public void vanish() {
         pause(TimeUnit.DAYS.toMillis(1));
         process = Optional.empty();
@@ -137,12 +140,12 @@ public final class SimMachine {
         process.ifPresent(SimProcess::restoreSpeed);
     }
 
-    /** Stops all threads for a time. */
+    /** Pauses all threads of the process for the given time. */
     public void pause(long millis) {
         process.ifPresent(running -> running.pause(millis * VirtualClock.MILLI));
     }
 
-    /** From now on, each operation on the log takes this much longer. */
+    /** Makes each operation on the log take this much longer from now on. */
     public void slowDisk(long millis) {
         disk.slow(millis * VirtualClock.MILLI);
     }
@@ -152,7 +155,7 @@ public final class SimMachine {
         container.ifPresent(running -> running.environment.blockCallbacks(millis * VirtualClock.MILLI));
     }
 
-    /** Updates one bundle in place. The new version starts this long after the old one has stopped. */
+    /** Updates one bundle in place. The new version starts {@code awayMillis} after the old version has stopped. */
     public CompletableFuture<Void> update(Fault.Part part, long awayMillis) {
         return inContainer(running -> {
             Module module = running.pick(part);
@@ -167,7 +170,7 @@ public final class SimMachine {
         return List.copyOf(factories.keySet());
     }
 
-    /** The versions of a module that are active, highest first; empty if the host does not run. */
+    /** Returns the active versions of a module, highest first. The list is empty if the host is not running. */
     public List<Integer> versions(Module module) {
         return container.stream()
                 .flatMap(running -> running.bundles.versions(module).stream())
@@ -181,8 +184,8 @@ public final class SimMachine {
     }
 
     /**
-     * Stops a version of a module. Does nothing if that version is not active. A protocol without any version is still
-     * missing after a restart. All other modules are then back in version 1.
+     * Stops a version of a module. Does nothing if that version is not active. A protocol whose last version was
+     * stopped is still missing after the process restarts; every other module is reset to version 1 by a restart.
      */
     public CompletableFuture<Void> uninstall(Module module, int version) {
         return inContainer(running -> {
@@ -193,7 +196,7 @@ public final class SimMachine {
         });
     }
 
-    /** Whether the host has called the highest active version of a model or protocol. */
+    /** Returns true if the host has called the highest active version of a model or protocol. */
     public boolean usesHighestVersion(Module module) {
         return container.stream()
                 .flatMap(running -> running.bundles.versions(module).stream())
@@ -210,9 +213,9 @@ public final class SimMachine {
     }
 
     /**
-     * Restarts the host's bundle, as the refresh of a bundle that it depends on does.
+     * Restarts the host's bundle, as happens when a bundle that the host depends on is refreshed.
      *
-     * @param first the bundles that are stopped before the host's, in this order
+     * @param first the bundles that are stopped before the host's bundle, in this order
      */
     public CompletableFuture<Void> refresh(List<Fault.Part> first, long awayMillis, Supplier<GroupSettings> settings) {
         return inContainer(running -> {
@@ -231,7 +234,9 @@ public final class SimMachine {
         });
     }
 
-    /** Lets the group's folder be neither listed nor written, or repairs it. */
+    /**
+     * Makes listing and writing the group's folder fail if {@code isBroken} is true, and repairs the folder otherwise.
+     */
     public void breakDisk(boolean isBroken) {
         disk.full(isBroken);
         disk.unreadable(isBroken);
@@ -242,7 +247,7 @@ public final class SimMachine {
         return disk;
     }
 
-    /** Lets another process hold the lock of the group's folder, or give it up. */
+    /** Simulates another process that acquires or releases the lock on the group's folder. */
     public void lockDisk(boolean isLocked) {
         disk.lock(isLocked);
     }
@@ -252,12 +257,12 @@ public final class SimMachine {
         disk.copy(origin.disk);
     }
 
-    /** Moves the group's folder away. No process may run. */
+    /** Removes the group's folder, as if an operator had moved it away. No process may be running. */
     public void moveLogAway() {
         disk.wipe();
     }
 
-    /** Does what {@code consort restore} does. */
+    /** Places a backup in the group's folder, as {@code consort restore} does. */
     public void restore(byte[] backup) {
         try (Disk.Appender file = disk.create(LogFiles.BACKUP)) {
             file.write(ByteBuffer.wrap(backup));
@@ -274,7 +279,10 @@ public final class SimMachine {
                 .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    /** The host and the modules, from the start of the host's bundle to its stop. */
+    /**
+     * A simulated container with the host and the modules. It exists from the start of the host's bundle until that
+     * bundle stops.
+     */
     private final class Container {
         final SimProcess owner;
         final SimThread thread;
@@ -356,7 +364,8 @@ public final class SimMachine {
                     version,
                     Objects.requireNonNull(factories.get(module)).apply(owner),
                     isWatched);
-            // Like a real container, it joins again if it has stopped at a model in its log that is installed now.
+            // Like a real container, rejoin if the node stopped because its log needed a missing model, and that model
+            // is now installed.
             if (group.state() == Group.State.LEFT
                     && !bundles.versions(TRANSPORT).isEmpty()
                     && ConsortNode.missingModel(group)

@@ -17,7 +17,7 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
-/** A node's modules, as in a container: each may be removed, and come back as another version. */
+/** A node's modules. As in a container, each module can be removed and later reinstalled as another version. */
 final class SimModules implements ModuleRegistry {
 
     private static final long LATEST_MILLIS = 400;
@@ -48,7 +48,8 @@ final class SimModules implements ModuleRegistry {
         this.allModels = Stream.concat(models.stream(), Stream.of(recorder)).toList();
         sim.plan().transports().forEach(type -> transports.put(type, new SimTransport(process, type)));
         this.mainTransport = Objects.requireNonNull(transports.get(SimTransport.TYPE));
-        // A node may be configured with the TLS transport, and can't join before that transport is open.
+        // Sometimes the additional transports open late. This never applies with the TLS transport, because a node that
+        // is configured to use it cannot join before it is open.
         boolean late = transports.size() > 1 && !transports.containsKey(SimTransport.TLS) && random.chance(0.3);
         this.allOpenNanos =
                 late ? sim.context().clock.nowNanos() + random.between(1, LATEST_MILLIS) * VirtualClock.MILLI : 0;
@@ -58,7 +59,7 @@ final class SimModules implements ModuleRegistry {
         return recorder;
     }
 
-    /** Sets the group that uses them. */
+    /** Sets the group that uses these modules. */
     void serve(Group user) {
         group = Optional.of(user);
     }
@@ -73,7 +74,7 @@ final class SimModules implements ModuleRegistry {
         ConsortNode.releaseModule(group.orElseThrow(), model);
     }
 
-    /** Removes a module and brings it back later. Running the result brings it back at once. */
+    /** Removes a module and reinstalls it after the given time. Returns an action that reinstalls it immediately. */
     Runnable replace(Fault.Part part, long awayNanos) {
         ModuleUpdate<?> update = switch (part) {
             case MODEL -> model();
@@ -108,7 +109,7 @@ final class SimModules implements ModuleRegistry {
                 });
     }
 
-    /** The update of one module. One factory serves as both versions: it has no state of its own. */
+    /** The update of one module. The same factory serves as the old and the new version, because it is stateless. */
     private final class ModuleUpdate<M> {
         private final M module;
         private final Consumer<M> add;

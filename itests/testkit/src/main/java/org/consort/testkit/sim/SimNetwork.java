@@ -29,7 +29,7 @@ final class SimNetwork {
     private final Map<Ends, SimLink> accepted = new HashMap<>();
     private final Map<Path, Integer> cuts = new LinkedHashMap<>();
     private final Set<String> firewalled = new HashSet<>();
-    /** From a node to an address. */
+    /** The failure of each blocked connection attempt, keyed by the connecting node and the target address. */
     private final Map<Path, ConnectFailure> blocked = new HashMap<>();
 
     private final Set<String> filtered = new HashSet<>();
@@ -63,7 +63,7 @@ final class SimNetwork {
         return 20 * VirtualClock.MILLI;
     }
 
-    /** Keeps a link from one process to another. */
+    /** Creates a link from one process to another, unless it exists. The link reconnects whenever it breaks. */
     void connect(SimEndpoint from, SimEndpoint to) {
         Ends ends = new Ends(from.over(), from.id(), to.id());
         if (!links.containsKey(ends)) {
@@ -77,7 +77,7 @@ final class SimNetwork {
         return Optional.ofNullable(links.get(new Ends(from.over(), from.id(), to)));
     }
 
-    /** The link that a process has last accepted from another. */
+    /** Returns the link from another member to this process, if there is one. */
     Optional<SimLink> linkFrom(SimEndpoint to, MemberId from) {
         return Optional.ofNullable(links.get(new Ends(to.over(), from, to.id())));
     }
@@ -115,8 +115,8 @@ final class SimNetwork {
     }
 
     /**
-     * Records that the receiver has accepted a link. Returns the previous link between the two, which may be the same
-     * one.
+     * Records that the receiver has accepted a link. Returns the link that was previously accepted between the two
+     * processes, which may be the same link.
      */
     Optional<SimLink> incoming(SimLink link, SimEndpoint from, MemberId to) {
         return Optional.ofNullable(accepted.put(new Ends(from.over(), from.id(), to), link));
@@ -161,18 +161,21 @@ final class SimNetwork {
         return !cuts.isEmpty() && cuts.containsKey(new Path(from.name(), to.name()));
     }
 
-    /** Cuts the path from one node to another, until it is healed as often. */
+    /**
+     * Cuts the network path from one node to another. Cuts are counted, so the path works again only after an equal
+     * number of {@code heal} calls.
+     */
     void cut(String from, String to) {
         cuts.merge(new Path(from, to), 1, Integer::sum);
         forPath(from, to).forEach(SimLink::cut);
     }
 
-    /** Nodes whose cut paths refuse connections instead of being silent. */
+    /** Returns the mutable set of nodes whose cut paths refuse connections instead of dropping them silently. */
     Set<String> firewalled() {
         return firewalled;
     }
 
-    /** From now on, a node's attempts to connect to an address fail in this way. */
+    /** Makes a node's attempts to connect to an address fail with the given failure from now on. */
     void block(String node, String address, ConnectFailure how) {
         blocked.put(new Path(node, address), how);
     }
@@ -181,17 +184,17 @@ final class SimNetwork {
         return blocked.isEmpty() ? Optional.empty() : Optional.ofNullable(blocked.get(new Path(node, address)));
     }
 
-    /** The nodes to which no new link comes up. */
+    /** Returns the mutable set of nodes to which no new link can be established. */
     Set<String> filtered() {
         return filtered;
     }
 
-    /** Limits each link to a node; {@link Long#MAX_VALUE} ends the limit. */
+    /** Limits the bandwidth of each link to a node. {@link Long#MAX_VALUE} removes the limit. */
     void throttle(String node, long bytesPerSecond) {
         bandwidths.put(node, bytesPerSecond);
     }
 
-    /** Limits what a node sends, on all its links together. */
+    /** Limits the total bandwidth of all outgoing links of a node. */
     void limitUplink(String node, long bytesPerSecond) {
         uplinks.put(node, new SimUplink(clock(), bytesPerSecond));
     }
@@ -200,7 +203,7 @@ final class SimNetwork {
         return uplinks.isEmpty() ? Optional.empty() : Optional.ofNullable(uplinks.get(node));
     }
 
-    /** For how long a frame occupies a link to this node. */
+    /** Returns how long it takes to transmit a frame of this size on a link to this node. */
     long transmissionNanos(String node, int bytes) {
         return bytes * 1_000L * VirtualClock.MILLI / bandwidths.getOrDefault(node, Long.MAX_VALUE);
     }
@@ -222,7 +225,7 @@ final class SimNetwork {
         List.copyOf(links.values()).forEach(link -> link.capacity(1 << 20));
     }
 
-    /** Undoes all cuts and blocks. */
+    /** Undoes all cuts, and unblocks all blocked addresses. */
     void healPaths() {
         blocked.clear();
         for (Path path : new HashSet<>(cuts.keySet())) {
@@ -239,14 +242,14 @@ final class SimNetwork {
                 .toList();
     }
 
-    /** Memory for a frame in flight. */
+    /** Allocates the memory for a frame in flight. */
     FrameInFlight wrap(int offset, int length) {
         FrameInFlight frame = new FrameInFlight(slabs.make(offset + length), offset, length);
         frames.add(frame);
         return frame;
     }
 
-    /** The network or the receiver has finished with a frame. */
+    /** Releases a frame that the network or the receiver has finished with. */
     void done(FrameInFlight frame) {
         if (frames.remove(frame)) {
             frame.slab().release();

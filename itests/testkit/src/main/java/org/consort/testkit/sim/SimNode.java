@@ -24,7 +24,7 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.testkit.check.Event;
 import org.consort.testkit.check.SubmissionTag;
 
-/** A real node in a simulated process, with an application that submits. */
+/** A real node in a simulated process, with an application that generates the schedule's load. */
 final class SimNode {
 
     private static final long OPERATOR_DELAY_NANOS = 100 * VirtualClock.MILLI;
@@ -62,8 +62,8 @@ final class SimNode {
     }
 
     /**
-     * Whether this node has the group's state and could be reached since then, so that no other node should bootstrap
-     * the group.
+     * Returns true if this node has the group's state and has been listening since the given time, in which case
+     * another node must not bootstrap the group again.
      */
     boolean hasReachableState(MemberId bootstrapNode, long sinceNanos) {
         return !group.self().equals(bootstrapNode)
@@ -95,7 +95,7 @@ final class SimNode {
         return group.state() == Group.State.ACTIVE;
     }
 
-    /** Submissions without an outcome. */
+    /** Returns the number of this node's requests that have no outcome yet. */
     int open() {
         return open;
     }
@@ -108,7 +108,7 @@ final class SimNode {
         return leaving;
     }
 
-    /** Proposes another stack; like a submission, the proposal must have an outcome in the end. */
+    /** Proposes a stack change. Like a submission, the proposal must eventually get an outcome. */
     void changeStack(ProtocolStack stack) {
         if (!isActive()) {
             return;
@@ -123,7 +123,7 @@ final class SimNode {
                 }));
     }
 
-    /** Forces another stack. */
+    /** Forces the group to continue with the given stack. */
     void force(ProtocolStack stack, org.consort.Force how) {
         open++;
         process.simThread(() -> {})
@@ -136,12 +136,15 @@ final class SimNode {
                 }));
     }
 
-    /** Whether its group runs on this transport, as far as it knows. */
+    /** Returns true if this node's statistics show that its group is using this transport. */
     boolean isOver(String transport) {
         return transport.equals(group.statistics().text("transport"));
     }
 
-    /** Updates a module to another version. Running the result brings that version at once, if it is not there yet. */
+    /**
+     * Updates a module to another version. Returns an action that installs the new version immediately, unless it is
+     * already installed.
+     */
     Runnable replace(Fault.Part part, long awayNanos) {
         return modules.replace(part, awayNanos);
     }
@@ -153,7 +156,10 @@ final class SimNode {
         process.simThread(() -> {}).post(() -> group.leave());
     }
 
-    /** Records whether the node has begun a new incarnation, or is out of the group. */
+    /**
+     * Detects and records the end of the node's incarnation, when the node has rejoined as a new incarnation or has
+     * left the group.
+     */
     void checkIncarnation() {
         boolean out = group.state() == Group.State.LEFT;
         if (!known.equals(group.self()) || out) {
@@ -169,13 +175,15 @@ final class SimNode {
                     && !leaving
                     && !LogConflicts.wasStoppedByForce(this)
                     && !sim.application().mayStop(group.stateDetail())) {
-                // An incarnation that ends like this has failed: whatever the cause, the others must not hide it.
+                // Leaving the group permanently without being asked is a failure, whatever the cause. Fail the run, so
+                // that the other members' progress does not hide it.
                 sim.fail(known + " is out of the group permanently: " + group.stateDetail());
             }
             if (!out
                     && !sim.application().injectsProtocolFailures()
                     && group.statistics().number("protocol.failures") != 0) {
-                // The node would rejoin, which must not hide the protocol's bug.
+                // The node would recover by rejoining. Fail the run, so that the recovery does not hide the protocol's
+                // bug.
                 sim.fail("the protocol of " + known + " threw an exception (CONSORT-H104): " + group.stateDetail());
             }
             known = group.self();
@@ -183,7 +191,10 @@ final class SimNode {
         askForVote();
     }
 
-    /** Whether this node is a learner of a durable group, although the application wants every node to vote. */
+    /**
+     * Returns true if this node is a learner of a durable group, although every node is supposed to be a voter in this
+     * run.
+     */
     boolean lacksVote() {
         List<VoterId> voters = group.status().voters();
         return !voters.isEmpty()
@@ -195,7 +206,10 @@ final class SimNode {
                         .isPresent();
     }
 
-    /** Does what docs/operations/durable-groups.md recommends for a new node, or one with a new disk. */
+    /**
+     * Makes this node a voter if it is a learner, as docs/operations/durable-groups.md recommends for a new node or a
+     * node with a new disk.
+     */
     private void askForVote() {
         if (isAskingForVote || !process.runs() || !lacksVote()) {
             return;
@@ -217,7 +231,7 @@ final class SimNode {
         return known;
     }
 
-    /** Members of the last view in which this node was; empty if it was in none. */
+    /** Returns the members of this node's last view, or an empty list if it was never in a view. */
     private List<Member> lastMembers() {
         return view().map(View::members).orElse(List.of());
     }
@@ -231,7 +245,7 @@ final class SimNode {
         }
     }
 
-    /** Submits occasionally until the load is over. */
+    /** Submits messages at random intervals until the given time. */
     void generateLoad(long endNanos) {
         Schedule.Load load = sim.schedule().load();
         long gap = random.between(0, 2 * load.gapMicros()) * 1_000;
@@ -243,7 +257,7 @@ final class SimNode {
         }
     }
 
-    /** Reads occasionally until the load is over. */
+    /** Performs linearizable reads at random intervals until the given time, if the load includes reads. */
     void read(long endNanos) {
         Schedule.Load load = sim.schedule().load();
         long gap = readRandom.between(0, 2 * load.readGapMicros()) * 1_000;

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** One process of a {@link ClusterSim}: its threads live, pause and die together. */
+/** One process of a {@link ClusterSim}. All its threads are paused, slowed down and killed together. */
 final class SimProcess {
 
-    /** Whether the process runs, and what its address answers if not. */
+    /** Whether the process is running and, if it is not, how connection attempts to its address fail. */
     enum State {
         RUNNING,
-        /** Its port refuses connections. */
+        /** The process has ended, and its port refuses connections. */
         DEAD,
-        /** Nothing answers: the machine is gone too. */
+        /** The whole machine is down, so connection attempts get no response. */
         SILENT
     }
 
@@ -27,7 +27,7 @@ final class SimProcess {
     private final SimContext context;
     private final String name;
     private final List<SimThread> simThreads = new ArrayList<>();
-    /** A group's use of a transport. */
+    /** Identifies a channel by its transport and its group. */
     record Use(String transport, String group) {}
 
     private final Map<Use, SimChannel> channels = new LinkedHashMap<>();
@@ -48,7 +48,7 @@ final class SimProcess {
         this.context = context;
         this.name = name;
         this.host = name;
-        // A random origin, which differs from process to process as a real clock's does.
+        // Give each process's clock a random origin, because real monotonic clocks differ between processes.
         this.clockLeadNanos = context.random.between(0, 1_000) * VirtualClock.MILLI;
         this.reporter = new SimCrashReporter(this);
         context.move(this);
@@ -62,7 +62,7 @@ final class SimProcess {
         return name;
     }
 
-    /** Its name in addresses. */
+    /** Returns the host name that appears in this process's addresses. */
     String host() {
         return host;
     }
@@ -73,7 +73,10 @@ final class SimProcess {
         context.move(this);
     }
 
-    /** The names of the transports whose ports are closed, while the others may be open. */
+    /**
+     * Returns the mutable set of the names of transports whose ports are closed. The ports of other transports may
+     * still be open.
+     */
     Set<String> closedTransports() {
         return closedTransports;
     }
@@ -82,28 +85,31 @@ final class SimProcess {
         return state == State.RUNNING;
     }
 
-    /** Whether its port is open. */
+    /** Returns true if the process is running and its port is open. */
     boolean listens() {
         return runs() && listens;
     }
 
-    /** Opens its port, or closes it. */
+    /** Opens or closes the process's port. */
     void listen(boolean now) {
         listens = now;
         listeningSinceNanos = context.clock.nowNanos();
     }
 
-    /** Whether its port was open all the time since then. */
+    /** Returns true if the process's port has been open continuously since the given time. */
     boolean hasListenedSince(long simNanos) {
         return listens && listeningSinceNanos <= simNanos;
     }
 
-    /** True while its transport is about to close: not every peer may receive its goodbye. */
+    /**
+     * Returns true while the process's transport is about to close. During that time, some peers may miss the
+     * announcement that a channel has closed.
+     */
     boolean isClosingTransport() {
         return isClosingTransport;
     }
 
-    /** Its transport is about to close, or has opened. */
+    /** Sets whether the process's transport is about to close. Reset the flag when the transport has opened again. */
     void setClosingTransport(boolean now) {
         isClosingTransport = now;
     }
@@ -144,14 +150,17 @@ final class SimProcess {
         simThreads.forEach(SimThread::restoreSpeed);
     }
 
-    /** Runs this at the k-th send from now on. */
+    /** Schedules an action to run just before or just after the k-th send from now on. */
     void atSend(long k, boolean before, Runnable action) {
         lastSend = sends + k;
         lastSendBefore = before;
         lastSendAction = ignored -> action.run();
     }
 
-    /** Counts a send; runs what was planned for it. */
+    /**
+     * Called before and after each send. Counts the send, and runs the action that {@code atSend} scheduled for it, if
+     * any.
+     */
     void sending(boolean before) {
         if (before) {
             sends++;
@@ -175,7 +184,7 @@ final class SimProcess {
         channels.values().forEach(context.network::remove);
     }
 
-    /** From now on its port refuses, if it is dead. */
+    /** Makes the port of a silent process refuse connections from now on, which reveals that the process is dead. */
     void refuseConnections() {
         if (state == State.SILENT) {
             state = State.DEAD;

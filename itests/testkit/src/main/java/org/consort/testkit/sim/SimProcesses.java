@@ -13,7 +13,10 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.testkit.check.Event;
 
-/** The nodes of a {@link ProtocolSim}: which are alive, which rejoin, and whether all are quiescent. */
+/**
+ * Manages the nodes of a {@link ProtocolSim}. It tracks which nodes are alive and which are rejoining, and whether all
+ * nodes are quiescent.
+ */
 final class SimProcesses {
 
     private final ProtocolSim sim;
@@ -51,7 +54,7 @@ final class SimProcesses {
         return List.copyOf(hosts.values());
     }
 
-    /** Starts a node that wants to join, if it does not run. */
+    /** Starts a node and lets it join the group, unless the node is already running. */
     void join(String name) {
         if (!hosts.containsKey(name) && !hosts.isEmpty()) {
             leaving.remove(name);
@@ -65,7 +68,7 @@ final class SimProcesses {
         }
     }
 
-    /** The process is out of the group; it rejoins unless it left. */
+    /** Ends a process that is no longer in the group. Its node rejoins later, unless it was asked to leave. */
     void excluded(MinimalHost host) {
         String name = host.id().name();
         boolean left = leaving.contains(name);
@@ -87,7 +90,7 @@ final class SimProcesses {
         }
     }
 
-    /** An incarnation that has ended. */
+    /** Returns the host of the given incarnation, if that incarnation has ended. */
     Optional<MinimalHost> dead(MemberId id) {
         return Optional.ofNullable(ended.get(id));
     }
@@ -99,7 +102,7 @@ final class SimProcesses {
         return replaced || !runs && (evident.contains(peer) || haveFaultsEnded && known.contains(peer));
     }
 
-    /** From now on every death can be proven. */
+    /** Ends the fault phase. From now on, there is crash evidence for every dead process. */
     void endFaults() {
         haveFaultsEnded = true;
     }
@@ -181,7 +184,7 @@ final class SimProcesses {
                 member.id(), view, diedInContact, member.machine().statistics());
     }
 
-    /** All remaining members know that it took part in no decision without them. */
+    /** Returns true if every remaining member knows that the dead member took part in no decision that excluded it. */
     private boolean allWereInContactWith(MemberId dead) {
         return sim.members().stream()
                 .filter(left -> left.view().orElseThrow().contains(dead))

@@ -2,7 +2,7 @@ package org.consort.testkit.sim;
 
 import org.consort.testkit.check.Event;
 
-/** The reads of one process in a {@link ProtocolSim}. */
+/** Generates the linearizable reads of one process in a {@link ProtocolSim}. */
 final class SimReader {
 
     private final ProtocolSim sim;
@@ -17,7 +17,7 @@ final class SimReader {
         this.random = new SeededRandom(sim.schedule().seed() ^ host.id().hashCode());
     }
 
-    /** Reads occasionally until the load is over. */
+    /** Starts reading at random intervals, until the load ends. */
     void begin() {
         Schedule.Load load = sim.schedule().load();
         if (load.readGapMicros() == 0) {
@@ -49,7 +49,7 @@ final class SimReader {
         });
     }
 
-    /** How many reads wait. */
+    /** Returns the number of reads that have not been granted yet. */
     int open() {
         return open;
     }

@@ -8,11 +8,11 @@ import org.consort.testkit.check.History;
 /**
  * The result of a run.
  *
- * @param violation what went wrong, if anything did
- * @param history what happened
- * @param events how many steps of the simulator it took
- * @param virtualNanos how long it took in virtual time
- * @param trace the last lines of what happened, if they were asked for
+ * @param violation a description of the violation, or empty if the run passed
+ * @param history the recorded events
+ * @param events the number of steps that the simulator executed
+ * @param virtualNanos the duration of the run in virtual time
+ * @param trace the last lines of the trace; empty if tracing was disabled
  */
 public record SimResult(
         Schedule schedule,

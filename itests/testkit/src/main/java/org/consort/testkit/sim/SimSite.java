@@ -45,12 +45,15 @@ public final class SimSite implements AutoCloseable {
         }
     }
 
-    /** The time of the site. Nothing happens unless the caller advances it. */
+    /** Returns the site's clock. Nothing happens unless the caller advances it. */
     public VirtualClock clock() {
         return context.clock;
     }
 
-    /** The machine of the node with this name. A new one has an empty disk, and runs nothing. */
+    /**
+     * Returns the machine of the node with this name, and creates it if necessary. A new machine has an empty disk and
+     * no running process.
+     */
     public SimMachine machine(String name) {
         return machines.computeIfAbsent(
                 name,
@@ -59,64 +62,73 @@ public final class SimSite implements AutoCloseable {
     }
 
     /**
-     * Answers lookups of {@code dns:} seeds. The function gets the name of the asking node, and returns addresses, or
-     * nothing if the lookup fails.
+     * Sets the function that resolves {@code dns:} seeds. It receives the name of the node that does the lookup, and
+     * returns the addresses, or empty if the lookup fails.
      */
     public void setNameServer(Function<String, Optional<List<String>>> server) {
         context.nameServer = server;
     }
 
-    /** Sees frames as an eavesdropper on the network does. */
+    /** Observes frames like an eavesdropper on the network. */
     @FunctionalInterface
     public interface Wiretap {
-        /** A link has accepted this frame, which is valid only during the call. Must not throw. */
+        /** Called when a link has accepted a frame. The frame is valid only during the call. Must not throw. */
         void sent(MemberId from, MemberId to, Frame frame);
 
-        /** A node dials an address to learn who is there. Must not throw. */
+        /** Called when a node greets an address to find out which member is there. Must not throw. */
         default void greets(MemberId from, String address) {}
     }
 
-    /** Changes the delays of all later frames, and the room of all later links. */
+    /**
+     * Changes the delays of all frames that are sent from now on, and the capacity of all links that are created from
+     * now on.
+     */
     public void setConditions(NetworkConditions conditions) {
         context.network.setConditions(conditions);
     }
 
-    /** From now on, it takes this much longer until a greeting of a silent address fails. */
+    /** Sets the additional time that passes before a greeting to a silent address fails. */
     public void setDialTimeout(long millis) {
         context.dialTimeoutNanos = millis * VirtualClock.MILLI;
     }
 
-    /** Lets all nodes know that no process has an address, as they would know it of a free loopback port. */
+    /** Declares to all nodes that no process has this address, as they could determine for an unused loopback port. */
     public void declareVacant(String address) {
         context.vacantAddresses.add(address);
     }
 
-    /** From now on, the frames in flight arrive when a live process closes its link. By default, they are lost. */
+    /** Makes frames in flight still arrive when a live process closes its link. By default, such frames are lost. */
     public void drainClosedLinks() {
         context.network.drainClosedLinks();
     }
 
-    /** Loses single frames, chosen by their sender and content, which no real transport does. */
+    /**
+     * Drops the individual frames that the predicate selects by sender and content. No real transport loses single
+     * frames.
+     */
     public void dropFrames(BiPredicate<MemberId, Frame> which) {
         context.network.dropFrames(which);
     }
 
-    /** Shows all later frames to the wiretap. */
+    /** Passes all frames that are sent from now on to the wiretap. */
     public void setWiretap(Wiretap wiretap) {
         context.network.setWiretap(wiretap);
     }
 
-    /** Limits what a machine sends from now on, on all its links together. Frames wait for as long as it takes. */
+    /**
+     * Limits the total bandwidth of all outgoing links of a machine from now on. Frames queue up for as long as
+     * necessary.
+     */
     public void limitUplink(SimMachine machine, long bytesPerSecond) {
         context.network.limitUplink(machine.name(), bytesPerSecond);
     }
 
-    /** Limits each link to a machine. */
+    /** Limits the bandwidth of each incoming link of a machine. */
     public void limitDownlinks(SimMachine machine, long bytesPerSecond) {
         context.network.throttle(machine.name(), bytesPerSecond);
     }
 
-    /** Drops all frames between two machines, until the result is run. */
+    /** Drops all frames between two machines. Returns an action that heals the cut. */
     public Runnable cut(SimMachine one, SimMachine other) {
         context.network.cut(one.name(), other.name());
         context.network.cut(other.name(), one.name());
@@ -132,16 +144,18 @@ public final class SimSite implements AutoCloseable {
     }
 
     /**
-     * Resets a machine's connections to an address, and lets new ones fail until the site is {@linkplain #heal healed}.
+     * Resets a machine's connections to an address, and makes new connections fail until the site is {@linkplain #heal
+     * healed}.
      *
-     * @param how {@code NOBODY} for a firewall that refuses connections, {@code SILENT} for one that drops packets
+     * @param how {@code NOBODY} for a firewall that refuses connections, {@code SILENT} for a firewall that drops
+     *     packets
      */
     public void block(SimMachine from, String address, ConnectFailure how) {
         context.network.block(from.name(), address, how);
         context.process(from.name()).ifPresent(process -> process.channels().forEach(each -> each.reset(address)));
     }
 
-    /** Ends all cuts and blocks. */
+    /** Heals all cuts, and unblocks all blocked addresses. */
     public void heal() {
         context.network.healPaths();
     }

@@ -35,12 +35,18 @@ final class SimSubmitter {
         this.random = sim.random().split();
     }
 
-    /** How many entries a submission is: any number, but the same at every member. */
+    /**
+     * Returns the number of log entries that a submission occupies. The number is arbitrary, but the same at every
+     * member.
+     */
     static int entriesOf(SubmissionTag tag) {
         return 1 + (int) (tag.number() % 3);
     }
 
-    /** The submission that a delivered block carries. The run fails if the block is not what was submitted. */
+    /**
+     * Decodes the submission that a delivered block carries. Fails the run if the block differs from the block that was
+     * submitted.
+     */
     static SubmissionTag read(Block block, Optional<MemberId> origin, ProtocolSim sim) {
         SubmissionTag tag = Payloads.read(block.bytes())
                 .orElseThrow(() -> new IllegalStateException("delivered bytes that nobody submitted"));
@@ -62,7 +68,7 @@ final class SimSubmitter {
         }
     }
 
-    /** Submits nothing by itself any more. */
+    /** Stops generating load. A test can still submit explicitly. */
     void stopSubmitting() {
         silent = true;
     }

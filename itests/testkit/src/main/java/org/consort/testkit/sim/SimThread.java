@@ -29,7 +29,7 @@ public final class SimThread {
         this.burstEnd = burstEnd;
     }
 
-    /** Runs a task when those before it have run. A killed thread drops it. */
+    /** Queues a task to run after all earlier tasks. A killed thread drops the task. */
     public void post(Runnable task) {
         if (!dead) {
             inbox.add(task);
@@ -37,12 +37,12 @@ public final class SimThread {
         }
     }
 
-    /** Runs a task after a delay, or later if it is busy or paused then. */
+    /** Runs a task after a delay, or later if the thread is busy or paused at that time. */
     public void postAfter(long delayNanos, Runnable task) {
         clock.after(delayNanos, () -> post(task));
     }
 
-    /** Does nothing for a time; tasks wait. */
+    /** Pauses the thread for the given time. Tasks are queued meanwhile. */
     public void pause(long nanos) {
         freeAtNanos = Math.max(freeAtNanos, clock.nowNanos() + nanos);
     }
@@ -55,7 +55,7 @@ public final class SimThread {
         wake();
     }
 
-    /** From now on each burst takes this long. */
+    /** Makes each burst of tasks take the given time from now on. */
     public void slow(long nanosPerBurst) {
         costNanos = nanosPerBurst;
     }
@@ -66,17 +66,17 @@ public final class SimThread {
         inbox.clear();
     }
 
-    /** True until it is killed. */
+    /** Returns true until the thread is killed. */
     public boolean isAlive() {
         return !dead;
     }
 
-    /** True while it is paused or works on something slow. */
+    /** Returns true while the thread is paused, or is still occupied by a slow burst. */
     public boolean isBusy() {
         return freeAtNanos > clock.nowNanos();
     }
 
-    /** True while one of its tasks runs. */
+    /** Returns true while the thread is running one of its tasks. */
     public boolean isRunning() {
         return running;
     }

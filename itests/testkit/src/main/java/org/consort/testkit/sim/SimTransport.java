@@ -14,7 +14,7 @@ final class SimTransport implements Transport {
     /** The transport on which groups are bootstrapped. */
     static final String TYPE = "sim";
 
-    /** The extra transport that claims to have TLS. */
+    /** The type of the additional transport that reports that it uses TLS. */
     static final String TLS = "tls";
 
     private final SimProcess process;

@@ -6,8 +6,8 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 
 /**
- * A network interface of limited rate. The links that have something to send take turns, a few packets at a time, as
- * TCP connections do.
+ * A network interface with limited bandwidth. Links with pending data are served round-robin, a few packets at a time,
+ * like competing TCP connections.
  */
 final class SimUplink {
 
@@ -27,7 +27,7 @@ final class SimUplink {
     private final long bytesPerSecond;
     private final Map<SimLink, Deque<Transmission>> queues = new IdentityHashMap<>();
 
-    /** The first one is being served. */
+    /** The queues of the links that have pending data, in round-robin order. The first queue is being served. */
     private final Deque<Deque<Transmission>> turns = new ArrayDeque<>();
 
     SimUplink(VirtualClock clock, long bytesPerSecond) {

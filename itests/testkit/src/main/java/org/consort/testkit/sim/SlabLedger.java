@@ -31,9 +31,9 @@ public final class SlabLedger {
     }
 
     /**
-     * Checks that nobody wrote to freed memory.
+     * Checks that no slab was written to after it was released.
      *
-     * @throws IllegalStateException if somebody did
+     * @throws IllegalStateException if a released slab was modified
      */
     public void inspect() {
         for (ByteBuffer bytes : freed) {

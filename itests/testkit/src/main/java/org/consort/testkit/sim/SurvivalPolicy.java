@@ -7,19 +7,19 @@ import org.consort.Statistics;
 import org.consort.View;
 
 /**
- * Defines when a protocol may stall permanently, although all faults have ended and every death can be proven. Any
- * other stall violates {@link org.consort.testkit.check.Liveness}.
+ * Defines when a protocol may stall permanently, although all faults have ended and there is crash evidence for every
+ * dead member. Any other stall violates {@link org.consort.testkit.check.Liveness}.
  */
 @FunctionalInterface
 public interface SurvivalPolicy {
 
     /**
-     * A remaining member.
+     * A member that is still alive.
      *
-     * @param view its current view
-     * @param diedInContact members of the view that have died, and are known to have taken part in no decision without
-     *     the remaining ones
-     * @param statistics the statistics of its protocol
+     * @param view the member's current view
+     * @param diedInContact the members of the view that have died, and are known to have taken part in no decision that
+     *     excluded the remaining members
+     * @param statistics the statistics of the member's protocol
      */
     record Left(MemberId id, View view, Set<MemberId> diedInContact, Statistics statistics) {
 

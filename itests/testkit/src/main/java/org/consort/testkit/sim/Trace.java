@@ -14,12 +14,12 @@ public final class Trace {
         this.limit = limit;
     }
 
-    /** Keeps nothing and costs nothing. */
+    /** Returns a disabled trace, which records nothing and has no overhead. */
     public static Trace none() {
         return new Trace(0);
     }
 
-    /** Keeps the last lines. */
+    /** Returns a trace that keeps the given number of most recent lines. */
     public static Trace last(int lines) {
         return new Trace(lines);
     }

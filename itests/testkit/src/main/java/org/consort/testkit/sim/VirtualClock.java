@@ -41,7 +41,7 @@ public final class VirtualClock {
         this.limit = limit;
     }
 
-    /** True if the limit is reached and no more tasks run. */
+    /** Returns true if the maximum number of tasks has run. No further tasks run after that. */
     public boolean isExhausted() {
         return ran >= limit;
     }
@@ -51,7 +51,7 @@ public final class VirtualClock {
         return nowNanos;
     }
 
-    /** How many tasks have run. */
+    /** Returns the number of tasks that have run. */
     public long ran() {
         return ran;
     }
@@ -66,13 +66,16 @@ public final class VirtualClock {
         at(nowNanos + delayNanos, task);
     }
 
-    /** From now on, the clock never runs ahead of real time. Runs are then no longer repeatable. */
+    /** Keeps the clock from running ahead of real time from now on. Runs are then no longer repeatable. */
     public void followRealTime() {
         isRealTime = true;
         originNanos = System.nanoTime() - nowNanos;
     }
 
-    /** Runs a task soon, if the clock follows real time. Unlike the other methods, any thread may call this. */
+    /**
+     * Runs a task as soon as possible, provided that the clock follows real time. Unlike the other methods, this method
+     * may be called from any thread.
+     */
     public void post(Runnable task) {
         external.add(task);
     }
@@ -86,7 +89,8 @@ public final class VirtualClock {
             try {
                 Runnable posted = external.poll(originNanos + next - System.nanoTime(), TimeUnit.NANOSECONDS);
                 jumpTo(Math.min(next, System.nanoTime() - originNanos));
-                // Time that was lost on a busy machine is not made up, because the other threads can't hurry.
+                // If the clock falls behind on a busy machine, do not catch up, because the protocol's real threads
+                // cannot speed up.
                 originNanos = Math.max(originNanos, System.nanoTime() - nowNanos - MILLI);
                 if (posted != null) {
                     posted.run();
@@ -115,7 +119,7 @@ public final class VirtualClock {
         return true;
     }
 
-    /** Whether the caller is one of this clock's tasks. */
+    /** Returns true if the caller is running within one of this clock's tasks. */
     boolean isInTask() {
         return runningTasks > 0;
     }

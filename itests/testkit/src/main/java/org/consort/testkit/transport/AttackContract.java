@@ -22,12 +22,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * Invalid input on the port is counted and does no harm, and a link beside it continues to work. This suite is for
- * transports that use the handshake of {@code consort-links}: each message has a header of 8 bytes, whose last two are
- * the length of the body.
+ * Checks that invalid input on a transport's port is counted and does no harm, and that a legitimate link keeps working
+ * meanwhile. This suite is for transports that use the handshake of {@code consort-links}: each message has a header of
+ * 8 bytes, the last two of which are the length of the body.
  */
 public abstract class AttackContract {
-    /** The victim's member, in the group {@code g}. */
+    /** The member that uses the attacked transport, in the group {@code g}. */
     protected static final MemberId B = new MemberId("b", 1);
 
     protected static final int FRAME_LIMIT = 10_000;
@@ -44,8 +44,8 @@ public abstract class AttackContract {
     private final Transport friend;
 
     /**
-     * Takes the transport to attack, which needs a short handshake timeout, and one that keeps a link to it. Closes
-     * both after the test.
+     * Creates the suite. The {@code victim} is the transport to attack, and needs a short handshake timeout. The
+     * {@code friend} keeps a legitimate link to the victim. Both are closed after the test.
      */
     protected AttackContract(Transport victim, Transport friend) {
         this.victim = victim;
@@ -54,13 +54,13 @@ public abstract class AttackContract {
         a = friend.open(new ChannelRequest("g", new MemberId("a", 1), FRAME_LIMIT, TestBed.PROBE_NANOS), atA);
     }
 
-    /** A valid request for a link to {@link #B}. */
+    /** Returns a valid handshake request for a link to {@link #B}. */
     protected abstract byte[] hello();
 
-    /** The padding that may precede a request. */
+    /** Returns the padding that may precede a handshake request. */
     protected abstract byte[] padding(int mtu);
 
-    /** Reads the response to a request, and returns its refusal, if any. */
+    /** Reads the response to a handshake request. Returns the reason for its refusal, or empty if it was accepted. */
     protected abstract Optional<ConnectFailure> refusal(Socket socket) throws IOException;
 
     @BeforeEach
@@ -80,12 +80,12 @@ public abstract class AttackContract {
         friend.close();
     }
 
-    /** A statistic of the victim. */
+    /** Returns a counter from the statistics of the attacked transport. */
     protected final long counter(String name) {
         return victim.statistics().number(name);
     }
 
-    /** Connects to the victim. */
+    /** Opens a plain TCP connection to the attacked transport. */
     protected final Socket dial() throws IOException {
         return ForeignProcess.dial(victim.address());
     }
@@ -100,7 +100,7 @@ public abstract class AttackContract {
                 .buffer();
     }
 
-    /** True once the other side has closed. */
+    /** Waits for the next byte, and returns true if the other side closes the connection instead. */
     protected static boolean closed(Socket socket) {
         try {
             return socket.getInputStream().read() < 0;

@@ -9,7 +9,10 @@ import org.consort.MemberId;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
-/** Authenticated channels: a node that does not authenticate itself gets no link, and learns the name of no member. */
+/**
+ * Tests authenticated channels. A node that fails to authenticate gets no link, and does not learn the name of any
+ * member.
+ */
 public interface AuthenticationContract extends UsesTestBed {
 
     /** Opens a transport without authentication, at a free address of this machine. */
@@ -19,7 +22,7 @@ public interface AuthenticationContract extends UsesTestBed {
         return bed().keep(openUnauthenticated());
     }
 
-    /** A member of the group {@code g}, on a transport that may be secured. */
+    /** Creates a member of the group {@code g} on the given transport, which may be secured. */
     private TestMember member(Transport transport, String name) {
         return bed().member(transport, "g", new MemberId(name, 1));
     }
@@ -86,7 +89,7 @@ public interface AuthenticationContract extends UsesTestBed {
         }
         ForeignProcess.send(b.address(), message);
         b.until("reported a#1 over");
-        // The minor version is the only byte that may differ.
+        // One tampered copy may be accepted: the minor version is the only byte that may differ.
         assertTrue(b.count("reported") <= 2, () -> b.events().toString());
         assertEquals(b.count("reported a#1 over"), b.count("reported"));
     }

@@ -5,7 +5,10 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** How a test waits for a condition: in real time here; a simulated transport advances its virtual time instead. */
+/**
+ * Defines how a test waits for a condition. The default implementation waits in real time; a simulated transport
+ * advances its virtual time instead.
+ */
 public interface Await {
 
     /** Signals that a condition may have changed. Callable from any thread. */
@@ -14,7 +17,7 @@ public interface Await {
     /**
      * Waits until the condition holds.
      *
-     * @throws AssertionError if it does not within a generous time
+     * @throws AssertionError if the condition does not hold within a generous timeout
      */
     void until(String what, BooleanSupplier condition);
 
@@ -27,7 +30,7 @@ public interface Await {
         }
     }
 
-    /** Waits in real time. */
+    /** Returns an implementation that waits in real time, with the given timeout. */
     static Await real(long limitMillis) {
         Semaphore signals = new Semaphore(0);
         return new Await() {
@@ -49,7 +52,7 @@ public interface Await {
 
             private void await() {
                 try {
-                    // The timeout covers conditions whose changes nobody signals.
+                    // Poll with a timeout, because some conditions change without a signal.
                     if (signals.tryAcquire(20, TimeUnit.MILLISECONDS)) {
                         signals.drainPermits();
                     }

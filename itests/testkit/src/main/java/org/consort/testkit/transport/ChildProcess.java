@@ -44,7 +44,7 @@ public final class ChildProcess implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-Xmx64m"));
-        // The options that open packages of the JDK here are needed there too.
+        // Pass on this JVM's options that open JDK packages, because the child process needs them too.
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(argument -> argument.startsWith("--"))
                 .forEach(command::add);
@@ -60,7 +60,7 @@ public final class ChildProcess implements AutoCloseable {
         output = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     }
 
-    /** The address on which it listens. Waits until its link is up. */
+    /** Waits until the child's link to its parent is up, and returns the address on which the child listens. */
     public String awaitAddress() throws IOException {
         if (address.isEmpty()) {
             String line = output.readLine();
@@ -72,12 +72,12 @@ public final class ChildProcess implements AutoCloseable {
         return address;
     }
 
-    /** Kills it, so that it can't say goodbye. */
+    /** Kills the child process, so that it cannot close its links in an orderly way. */
     public void kill() {
         process.destroyForcibly();
     }
 
-    /** Makes it close gracefully. Returns its exit status. */
+    /** Makes the child process shut down gracefully, and returns its exit status. */
     public int leave() throws IOException, InterruptedException {
         process.getOutputStream().close();
         if (!process.waitFor(LEAVING_SECONDS, TimeUnit.SECONDS)) {
@@ -87,12 +87,13 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * Suspends it, as a debugger or a suspended virtual machine would. Returns when all its threads have stopped. Linux
-     * only.
+     * Suspends the child process, as a debugger or a suspended virtual machine would. Returns when all its threads have
+     * stopped. Linux only.
      */
     public void hang() throws IOException, InterruptedException {
         signal("-STOP");
-        // The kernel gives the signal to one thread. The others keep running until that one has had a turn.
+        // The kernel delivers the signal to a single thread. The other threads keep running until that thread has been
+        // scheduled.
         Await.real(STOPPING_MILLIS).until("all threads of process " + process.pid() + " stop", this::isStopped);
     }
 
@@ -113,7 +114,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Resumes it. */
+    /** Resumes the suspended child process. */
     public void resume() throws IOException, InterruptedException {
         signal("-CONT");
     }

@@ -15,8 +15,8 @@ import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
 /**
- * When a transport's {@code close} returns, it has no threads and holds no slabs. A subclass checks the transport's own
- * resources.
+ * Checks that a transport has no live threads and holds no slabs once its {@code close} method has returned. A subclass
+ * also checks the resources that are specific to the transport.
  */
 public abstract class CleanCloseContract {
     private final Await await = Await.real(20_000);
@@ -24,7 +24,7 @@ public abstract class CleanCloseContract {
     /** Opens a transport at a free address of this machine. */
     protected abstract Transport open();
 
-    /** Whether a thread of this name belongs to the transport. */
+    /** Returns true if a thread with this name belongs to the transport. */
     protected abstract boolean ownsThread(String name);
 
     /** The names of the transport's live threads. */
@@ -35,7 +35,10 @@ public abstract class CleanCloseContract {
                 .toList();
     }
 
-    /** Closes two transports that are dialling and sending. In even rounds, it first waits for a frame to arrive. */
+    /**
+     * Closes two transports while they are connecting and sending, and asserts that no threads or slabs remain. In even
+     * rounds, it first waits for a frame to arrive.
+     */
     protected final void closeWhileBusy(Transport left, Transport right, int round) {
         RecordingHandler atA = new RecordingHandler(await);
         RecordingHandler atB = new RecordingHandler(await);

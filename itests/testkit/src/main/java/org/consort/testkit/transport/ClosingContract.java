@@ -9,7 +9,10 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
-/** Closing says goodbye, so that no peer takes it for a crash. After it the handler is not called any more. */
+/**
+ * Tests closing. An orderly close is announced to the peers, so that they do not mistake it for a crash. The handler is
+ * not called after the close.
+ */
 public interface ClosingContract extends UsesTestBed {
 
     private static ChannelRequest request(String group) {

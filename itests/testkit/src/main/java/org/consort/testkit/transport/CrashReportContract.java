@@ -10,7 +10,7 @@ import org.consort.MemberId;
 import org.consort.spi.transport.Channel;
 import org.junit.jupiter.api.Test;
 
-/** Another process reports that a member has ended, over a plain TCP connection. */
+/** Tests crash reports, in which another process reports over a plain TCP connection that a member has died. */
 public interface CrashReportContract extends UsesTestBed {
 
     @Test

@@ -9,7 +9,10 @@ import org.consort.MemberId;
 import org.consort.spi.Frame;
 import org.junit.jupiter.api.Test;
 
-/** When a later incarnation of a member is evidence of a crash. See {@link ProcessContract} for real processes. */
+/**
+ * Tests when a later incarnation of a member counts as evidence that an earlier incarnation has crashed. See
+ * {@link ProcessContract} for tests with real processes.
+ */
 public interface EvidenceContract extends UsesTestBed {
 
     @Test

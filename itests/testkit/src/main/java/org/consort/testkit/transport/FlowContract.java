@@ -11,10 +11,16 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel.Offer;
 import org.junit.jupiter.api.Test;
 
-/** Backpressure: a slow receiver makes offers BUSY, and takes no memory beyond the queue. */
+/**
+ * Tests back pressure. When a receiver is slow, offers return BUSY, and the sender uses no more memory than its bounded
+ * queue.
+ */
 public interface FlowContract extends UsesTestBed {
 
-    /** Offers must be BUSY before this many bytes wait for a receiver that accepts none. */
+    /**
+     * Returns the limit on queued bytes. If the receiver does not read, offers must return BUSY before this many bytes
+     * are queued.
+     */
     private static long queueAtMostBytes() {
         return 256L << 20;
     }
@@ -34,7 +40,8 @@ public interface FlowContract extends UsesTestBed {
         int size = 64 * 1024;
         Slab slab = Slab.of(ByteBuffer.allocateDirect(size));
         int accepted = 0;
-        // The first BUSY may come before the buffers between the two ends are full.
+        // Repeat while the link becomes writable again, because the first BUSY may occur before the buffers between the
+        // two ends are full.
         while (a.call(() -> a.channel().isWritable(b.id()))) {
             while (a.offer(b.id(), new Frame().putRange(slab, 0, size)) == Offer.ACCEPTED) {
                 accepted++;

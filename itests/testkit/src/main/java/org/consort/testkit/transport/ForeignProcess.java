@@ -13,7 +13,8 @@ public final class ForeignProcess {
     private ForeignProcess() {}
 
     /**
-     * The message that reports a member's crash. The test is skipped if the transport does not accept such messages.
+     * Returns the message that reports a member's crash. Skips the test if the transport does not support crash
+     * reports.
      */
     static byte[] crashReport(TestMember of, byte[] content) {
         byte[] message = of.channel().crashReport(content).orElse(new byte[0]);
@@ -22,14 +23,14 @@ public final class ForeignProcess {
     }
 
     /**
-     * Sends a message, and returns everything that is answered until the other side closes.
+     * Sends a message, and returns all bytes that the other side sends back before it closes the connection.
      *
-     * @param address where to send it, as {@code HOST:PORT}
+     * @param address the destination, as {@code HOST:PORT}
      */
     public static byte[] send(String address, byte[] message) {
         try (Socket socket = dial(address)) {
             socket.getOutputStream().write(message);
-            // So a message that lacks its end is not waited for.
+            // Signal the end of the stream, so that the receiver does not wait for the rest of a truncated message.
             socket.shutdownOutput();
             return socket.getInputStream().readAllBytes();
         } catch (IOException reset) {

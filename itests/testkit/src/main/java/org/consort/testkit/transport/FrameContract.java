@@ -15,10 +15,13 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel.Offer;
 import org.junit.jupiter.api.Test;
 
-/** Frames arrive complete, in order and at most once. Their memory is shared, and released. */
+/**
+ * Checks that frames arrive complete, in order and at most once, and that their memory is shared and released
+ * correctly.
+ */
 public interface FrameContract extends UsesTestBed {
 
-    /** Random bytes that depend on the position and the seed. */
+    /** Returns a buffer of pseudo-random bytes, which are the same for the same seed. */
     private static ByteBuffer noise(int length, int seed, boolean direct) {
         byte[] bytes = new byte[length];
         new Random(seed).nextBytes(bytes);

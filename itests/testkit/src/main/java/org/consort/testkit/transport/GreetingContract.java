@@ -13,13 +13,19 @@ import org.consort.MemberId;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
-/** Greeting an address: which member is there, or why none is. */
+/** Tests greetings, with which a node finds out which member is at an address, or why no member is there. */
 public interface GreetingContract extends UsesTestBed {
 
-    /** More than a transport should keep before their handshake is complete. */
+    /**
+     * The number of silent connections that the test opens. It exceeds the number of connections with an incomplete
+     * handshake that a transport should keep.
+     */
     int SILENT_CONNECTIONS = 600;
 
-    /** Where a transport with this address listens. Override it if the addresses are not {@code host:port}. */
+    /**
+     * Converts a transport's address to the socket address on which it listens. Override this method if addresses are
+     * not of the form {@code host:port}.
+     */
     default SocketAddress socketAddress(String address) {
         int colon = address.lastIndexOf(':');
         return new InetSocketAddress(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));

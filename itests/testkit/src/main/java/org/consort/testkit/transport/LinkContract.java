@@ -9,7 +9,9 @@ import org.consort.spi.transport.Channel.Offer;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
 
-/** Links go one way, are dialled until they are stopped, and are reported at both ends. */
+/**
+ * Checks that links are unidirectional, keep reconnecting until they are disconnected, and are reported at both ends.
+ */
 public interface LinkContract extends UsesTestBed {
 
     @Test

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /**
- * What every transport guarantees between real processes and on real threads, in addition to {@link TransportContract}.
- * A process that is killed is proven dead at once; one that leaves or only hangs is not. Frames create no garbage. An
- * implementation extends this class once, with its usual settings. It has the settings {@code crash.evidence},
- * {@code handshake.ms} and {@code goodbye.ms}, which {@code LinkSettings} reads. The tests have the JUnit tag
- * {@code full}.
+ * Tests the guarantees that every transport gives between real processes and on real threads, in addition to
+ * {@link TransportContract}. Killing a process produces crash evidence at once, whereas a process that leaves or only
+ * hangs produces none. Frames create no garbage. An implementation extends this class once, with its usual settings.
+ * The transport must support the settings {@code crash.evidence}, {@code handshake.ms} and {@code goodbye.ms}, which
+ * {@code LinkSettings} reads. The tests have the JUnit tag {@code full}.
  */
 @Tag("full")
 public abstract class ProcessContract {
@@ -40,10 +40,12 @@ public abstract class ProcessContract {
     private final TestBed bed = new TestBed(this::open, AWAIT);
     private final List<ChildProcess> others = new ArrayList<>();
 
-    /** Opens a transport at a free address of this machine, with these settings and otherwise the usual ones. */
+    /**
+     * Opens a transport at a free address of this machine. The given settings override the transport's usual settings.
+     */
     protected abstract Transport open(Map<String, String> settings);
 
-    /** The settings of transports in other processes. */
+    /** Returns the settings for the transports of child processes. */
     protected Map<String, String> settingsOfOthers() {
         return Map.of();
     }
@@ -54,14 +56,17 @@ public abstract class ProcessContract {
         bed.close();
     }
 
-    /** A member in this process whose transport has these settings. Frames that it receives are dropped. */
+    /**
+     * Creates a member in this process whose transport has the given settings. The member discards the frames that it
+     * receives.
+     */
     protected final TestMember member(Map<String, String> settings) {
         TestMember made = bed.member(bed.transport(settings), "g", ChildProcess.PARENT);
         made.take((from, slab, offset, length) -> {});
         return made;
     }
 
-    /** A separate process that is linked with this member in both directions, and floods it with frames. */
+    /** Starts a child process that is linked with this member in both directions, and floods the member with frames. */
     protected final ChildProcess linkedProcess(TestMember member) throws Exception {
         ChildProcess made = new ChildProcess(getClass(), member.address());
         others.add(made);

@@ -22,7 +22,7 @@ public class RecordingHandler implements ChannelHandler {
     private final List<byte[]> frames = new CopyOnWriteArrayList<>();
     private final AtomicInteger bursts = new AtomicInteger();
 
-    /** Creates a handler that has recorded nothing, and waits in this way. */
+    /** Creates a handler with no recorded events. Its waiting methods use the given {@code Await}. */
     public RecordingHandler(Await await) {
         this.await = await;
     }
@@ -34,7 +34,7 @@ public class RecordingHandler implements ChannelHandler {
         return events;
     }
 
-    /** When this event was recorded for the first time, by {@link System#nanoTime}; 0 if it was not. */
+    /** Returns the {@link System#nanoTime} at which this event was first recorded, or 0 if it has not been recorded. */
     public final long nanosOf(String event) {
         return firstNanos.getOrDefault(event, 0L);
     }
@@ -56,12 +56,12 @@ public class RecordingHandler implements ChannelHandler {
         return frames.stream().filter(frame -> frame.length == length).count();
     }
 
-    /** How often a burst ended. */
+    /** Returns the number of calls to {@code burstEnd}. */
     public final int bursts() {
         return bursts.get();
     }
 
-    /** Waits until this event has been recorded this many times in all. */
+    /** Waits until this event has been recorded at least the given number of times in total. */
     public final void until(String event, int times) {
         try {
             await.until(this + " records '" + event + "' " + times + " times", () -> count(event) >= times);
@@ -90,7 +90,10 @@ public class RecordingHandler implements ChannelHandler {
         await.until(this + " gets a frame of " + length + " bytes", () -> frames(length) > 0);
     }
 
-    /** Records an event. Every call of the handler passes through here. An empty text is not kept. */
+    /**
+     * Records an event. Every handler callback calls this method, so that a subclass can check the call. An empty text
+     * is not recorded.
+     */
     protected void recordEvent(String event) {
         if (!event.isEmpty()) {
             firstNanos.putIfAbsent(event, System.nanoTime());

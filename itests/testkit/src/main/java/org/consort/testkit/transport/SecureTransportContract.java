@@ -2,7 +2,10 @@ package org.consort.testkit.transport;
 
 import org.consort.spi.transport.Transport;
 
-/** The whole transport contract over encrypted links. In addition, no node may get a link without authentication. */
+/**
+ * Runs the whole transport contract over encrypted links. In addition, it checks that no node can get a link without
+ * authentication.
+ */
 public abstract class SecureTransportContract extends TransportContract implements AuthenticationContract {
 
     @Override

@@ -18,13 +18,13 @@ public final class SecureTransports {
 
     private SecureTransports() {}
 
-    /** A transport on which frames are authenticated and encrypted with this secret. */
+    /** Wraps a transport so that its frames are authenticated and encrypted with this secret. */
     public static Transport encrypted(Transport open, String secret) {
         return encrypted(open, secret, () -> {});
     }
 
     /**
-     * The same.
+     * Wraps a transport so that its frames are authenticated and encrypted with this secret, and reports forgeries.
      *
      * @param forged called for each received frame that the link's other end did not seal, and for each forged crash
      *     report
@@ -33,23 +33,29 @@ public final class SecureTransports {
         return at(open, "encrypted", secret, forged);
     }
 
-    /** A transport on which frames are authenticated with this secret. */
+    /** Wraps a transport so that its frames are authenticated with this secret, but not encrypted. */
     public static Transport authenticated(Transport open, String secret) {
         return at(open, "authenticated", secret, () -> {});
     }
 
-    /** A transport at the security level {@code none}, whose tokens are empty. */
+    /** Wraps a transport at the security level {@code none}, at which the authentication tokens are empty. */
     public static Transport unprotected(Transport open) {
         return at(open, "none", "unused", () -> {});
     }
 
-    /** A transport at the security level {@code none}, with this value of {@code security.members}. */
+    /**
+     * Wraps a transport at the security level {@code none}, with the given value of the setting
+     * {@code security.members}.
+     */
     public static Transport restricted(Transport open, String members) {
         Settings settings = new Settings("the contract", Map.of("security.members", members));
         return GroupSecurity.read("g", SecuritySettings.of(settings), () -> {}).over(open);
     }
 
-    /** A transport at the security level {@code none}, for a group that is configured with another transport. */
+    /**
+     * Wraps the transport {@code open} at the security level {@code none}, for a group whose configured transport is
+     * {@code configured}.
+     */
     public static Transport beside(Transport configured, Transport open) {
         GroupSecurity security =
                 GroupSecurity.read("g", SecuritySettings.of(new Settings("the contract", Map.of())), () -> {});
@@ -59,7 +65,7 @@ public final class SecureTransports {
 
     private static Transport at(Transport open, String level, String secret, Runnable forged) {
         try {
-            // Only its owner can read this file, as is required of a file of secrets.
+            // A temporary file is readable only by its owner, as a secrets file must be.
             Path file = Files.createTempFile("consort-secrets", ".txt");
             Files.writeString(file, "one = " + secret.repeat(1 + 32 / secret.length()));
             Settings settings =

@@ -17,9 +17,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.internal.Daemons;
 
 /**
- * An attacker on the network. It forwards TCP connections to another address, and records and optionally changes what
- * is sent over them. If a transport does not send its frames over TCP, only its handshakes are seen here: see
- * {@link UdpProxy}.
+ * A TCP proxy that acts as a man-in-the-middle attacker. It forwards connections to another address, records their
+ * traffic, and can corrupt it. If a transport does not send its frames over TCP, this proxy sees only its handshakes;
+ * see {@link UdpProxy}.
  */
 public final class TcpProxy implements AutoCloseable {
 
@@ -31,12 +31,12 @@ public final class TcpProxy implements AutoCloseable {
     private final List<byte[]> back = new CopyOnWriteArrayList<>();
     private final AtomicBoolean flip = new AtomicBoolean();
 
-    /** Forwards connections to {@code host:port}. */
+    /** Creates a proxy on a free loopback port that forwards connections to the given {@code host:port}. */
     public TcpProxy(String address) {
         this(address, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     }
 
-    /** The same, and listens on this address. */
+    /** Creates a proxy that listens at {@code at}, and forwards connections to the given {@code host:port}. */
     public TcpProxy(String address, InetSocketAddress at) {
         int colon = address.lastIndexOf(':');
         host = address.substring(0, colon);
@@ -49,29 +49,29 @@ public final class TcpProxy implements AutoCloseable {
         run(this::accept);
     }
 
-    /** The address to dial instead. */
+    /** Returns the proxy's own address, to which clients connect instead of the target address. */
     public String address() {
         return listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
     }
 
-    /** What was sent to the forwarded address so far, piece by piece. */
+    /** Returns the bytes that have been sent to the target so far, with one array for each read from the socket. */
     public List<byte[]> captured() {
         return there;
     }
 
-    /** Whether a text was sent over it, in either direction. */
+    /** Returns true if the text has passed through the proxy in either direction. */
     public boolean hasCaptured(String text) {
         return text(there).contains(text) || text(back).contains(text);
     }
 
-    /** All pieces as text, each byte a character. */
+    /** Concatenates the arrays, and decodes them as text with one character per byte. */
     public static String text(List<byte[]> pieces) {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         pieces.forEach(all::writeBytes);
         return all.toString(StandardCharsets.ISO_8859_1);
     }
 
-    /** Changes the last bit of the next piece that is sent to the forwarded address. */
+    /** Flips one bit in the last byte of the next chunk of data that is forwarded to the target. */
     public void corruptNext() {
         flip.set(true);
     }
@@ -110,7 +110,7 @@ public final class TcpProxy implements AutoCloseable {
                 out.write(bytes, 0, read);
             }
         } catch (IOException e) {
-            // One end is closed, and so is the other: both sockets are closed here.
+            // One end has closed the connection. The try-with-resources statement closes both sockets.
             return;
         }
     }

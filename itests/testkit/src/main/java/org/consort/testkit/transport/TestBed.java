@@ -9,15 +9,15 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
 /**
- * The transports and members of one test. Closing it closes them all, and fails if a member has seen the contract
- * violated.
+ * The transports and members of one test. Closing the test bed closes them all, and fails the test if a member has
+ * observed a violation of the contract.
  */
 public final class TestBed implements AutoCloseable {
 
-    /** The largest frame of members, in bytes. */
+    /** The frame size limit of the members' channels, in bytes. */
     public static final int FRAME_LIMIT_BYTES = 1 << 20;
 
-    /** The interval at which members dial again, in nanoseconds. */
+    /** The interval at which members retry a connection, in nanoseconds. */
     public static final long PROBE_NANOS = 50_000_000;
 
     private final Function<Map<String, String>, Transport> opener;
@@ -30,33 +30,33 @@ public final class TestBed implements AutoCloseable {
         this.await = await;
     }
 
-    /** How to wait in this test. */
+    /** Returns the {@code Await} with which this test waits for conditions. */
     public Await await() {
         return await;
     }
 
-    /** Opens a transport at its own address. */
+    /** Opens a new transport at a free address. */
     public Transport transport() {
         return transport(Map.of());
     }
 
-    /** Opens a transport at its own address, with these settings. */
+    /** Opens a new transport at a free address, with the given settings. */
     public Transport transport(Map<String, String> settings) {
         return keep(opener.apply(settings));
     }
 
-    /** Adds a transport that is closed with the others. */
+    /** Registers a transport to be closed with the test bed, and returns it. */
     public Transport keep(Transport made) {
         transports.add(made);
         return made;
     }
 
-    /** A member with its own transport, in the group {@code g}, of incarnation 1. */
+    /** Creates a member of the group {@code g} with incarnation 1, on a new transport. */
     public TestMember member(String name) {
         return member(transport(), "g", new MemberId(name, 1));
     }
 
-    /** A member of a group. */
+    /** Creates a member of the given group on the given transport. */
     public TestMember member(Transport transport, String group, MemberId id) {
         TestMember made =
                 new TestMember(transport, new ChannelRequest(group, id, FRAME_LIMIT_BYTES, PROBE_NANOS), await);

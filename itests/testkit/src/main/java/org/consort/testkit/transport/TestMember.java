@@ -19,12 +19,12 @@ import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One member in a test of a transport. It records its handler's calls, and notices calls that violate the contract: on
- * another thread, from within a channel method, or after close.
+ * One member in a test of a transport. It records the calls to its handler, and detects calls that violate the
+ * contract: calls on the wrong thread, from within a channel method, or after the channel was closed.
  */
 public final class TestMember extends RecordingHandler {
 
-    /** Receives frames. The slab is borrowed. */
+    /** Receives frames. The slab is valid only during the call, unless it is retained. */
     public interface FrameTaker {
         /** See {@link org.consort.spi.transport.ChannelHandler#frame}. */
         void take(MemberId from, Slab slab, int offset, int length);
@@ -48,27 +48,27 @@ public final class TestMember extends RecordingHandler {
         until("opened");
     }
 
-    /** Its identity. */
+    /** Returns this member's identity. */
     public MemberId id() {
         return id;
     }
 
-    /** Its channel, to be used on the channel's thread; the methods of this class do so. */
+    /** Returns this member's channel. It must be used on the channel's thread, as the methods of this class do. */
     public Channel channel() {
         return channel;
     }
 
-    /** The address at which it can be dialled. */
+    /** Returns the address at which other members can connect to this member. */
     public String address() {
         return transport.address();
     }
 
-    /** How the contract was violated. */
+    /** Returns the violations of the contract that this member has observed. */
     public List<String> violations() {
         return violations;
     }
 
-    /** Passes all further frames to this one. */
+    /** Passes all further frames to the given receiver instead of recording them. */
     public void take(FrameTaker other) {
         taker = other;
     }
@@ -106,13 +106,13 @@ public final class TestMember extends RecordingHandler {
         });
     }
 
-    /** Maintains a link to another member. */
+    /** Starts connecting to another member, without waiting for the link to come up. */
     public TestMember connect(TestMember other) {
         runOnChannel(open -> open.connect(other.id, other.address()));
         return this;
     }
 
-    /** Maintains a link to another member, and waits until it is up at both ends. */
+    /** Connects to another member, and waits until the link is up at both ends. */
     public TestMember link(TestMember other) {
         connect(other);
         until("up " + other.id);
@@ -120,7 +120,7 @@ public final class TestMember extends RecordingHandler {
         return this;
     }
 
-    /** Offers a text. */
+    /** Offers a frame with the given text to another member. */
     public Offer offerText(TestMember other, String text) {
         return offer(other.id, new Frame().putCopy(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
@@ -159,7 +159,8 @@ public final class TestMember extends RecordingHandler {
     }
 
     private boolean channelIsCurrent() {
-        // Before open() has returned, the only channel is the one of the first call, which is the same.
+        // The field is null until open() has returned. Skip the check until then; opened() checks the thread of the
+        // first call.
         Channel known = channel;
         return known == null || known.thread().isCurrent();
     }

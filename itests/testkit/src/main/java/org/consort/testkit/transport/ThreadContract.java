@@ -16,7 +16,7 @@ import org.consort.spi.CallbackFuture;
 import org.consort.spi.transport.GroupThread;
 import org.junit.jupiter.api.Test;
 
-/** The group's thread: tasks run in order, there is one timer, and the clock never goes back. */
+/** Tests the group's thread: tasks run in order, there is a single timer, and the clock never goes backwards. */
 public interface ThreadContract extends UsesTestBed {
 
     @Test

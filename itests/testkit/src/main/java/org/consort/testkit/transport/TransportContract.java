@@ -25,7 +25,9 @@ public abstract class TransportContract
     /** Opens a transport at a free address of this machine. */
     protected abstract Transport open();
 
-    /** How to wait; override it if time is not real. */
+    /**
+     * Returns the {@code Await} with which the tests wait. Override this method if the transport runs in virtual time.
+     */
     protected Await await() {
         return Await.real(TIMEOUT_MILLIS);
     }

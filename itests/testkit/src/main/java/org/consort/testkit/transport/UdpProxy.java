@@ -14,8 +14,8 @@ import org.consort.internal.Daemons;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attacker on the network who sees datagrams. It forwards them to another address, and returns the answers. It
- * records and optionally changes what it forwards, and can send datagrams of its own.
+ * A UDP proxy that acts as a man-in-the-middle attacker. It forwards datagrams to another address, and relays the
+ * responses back. It records the forwarded datagrams, can modify them, and can inject its own datagrams.
  */
 public final class UdpProxy implements AutoCloseable {
 
@@ -28,7 +28,9 @@ public final class UdpProxy implements AutoCloseable {
     private volatile UnaryOperator<byte[]> change = UnaryOperator.identity();
     private volatile @Nullable SocketAddress from;
 
-    /** Forwards what is sent to the address {@code at} to the address {@code to}. */
+    /**
+     * Creates a proxy that receives datagrams at the address {@code at}, and forwards them to the address {@code to}.
+     */
     public UdpProxy(InetSocketAddress at, InetSocketAddress to) {
         this.to = to;
         try {
@@ -45,20 +47,20 @@ public final class UdpProxy implements AutoCloseable {
         Daemons.start(loop, "datagram-tap");
     }
 
-    /** The datagrams that were to be forwarded so far, as they were sent. */
+    /** Returns the datagrams that the proxy has received for forwarding so far, before any modification. */
     public List<byte[]> captured() {
         return there;
     }
 
     /**
-     * Changes all further datagrams in this way before they are forwarded. One that has no bytes after the change is
-     * dropped.
+     * Applies the function to all further datagrams before they are forwarded. A datagram is dropped if the function
+     * returns an empty array.
      */
     public void change(UnaryOperator<byte[]> by) {
         change = by;
     }
 
-    /** Sends a datagram to the forwarded address, from the same address as the forwarded ones. */
+    /** Sends a datagram to the target, from the same source address as the forwarded datagrams. */
     public void send(byte[] datagram) {
         try {
             back.send(new DatagramPacket(datagram, datagram.length, to));

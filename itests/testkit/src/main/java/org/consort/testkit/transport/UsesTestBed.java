@@ -1,6 +1,6 @@
 package org.consort.testkit.transport;
 
-/** Gives the tests of a contract what they need. */
+/** Gives the test interfaces of the transport contract access to the test bed. */
 interface UsesTestBed {
 
     /** The test bed of this test. */

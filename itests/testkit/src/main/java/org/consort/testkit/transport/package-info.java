@@ -1,6 +1,7 @@
 /**
- * The contract of a transport, as tests. To test a transport, extend
- * {@link org.consort.testkit.transport.TransportContract}, open the transport there, and run the class.
+ * The contract test suite for transports. To test a transport, extend
+ * {@link org.consort.testkit.transport.TransportContract}, implement the method that opens the transport, and run the
+ * class.
  */
 @NullMarked
 package org.consort.testkit.transport;

@@ -3,7 +3,7 @@ package org.consort.testkit.fuzz;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps whatever a single input makes it allocate, until the heap is full. */
+/** A fuzz target that allocates and retains memory for a single input until the heap is full. */
 public final class Hoarding {
 
     private Hoarding() {}

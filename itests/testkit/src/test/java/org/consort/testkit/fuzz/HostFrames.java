@@ -14,7 +14,10 @@ import org.consort.host.base.wire.ViewCodec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
-/** The first byte chooses the decoder for the others. Each input is decoded, or is refused as a bad frame. */
+/**
+ * A fuzz target for the host's frame decoders. The first byte of the input selects the decoder for the remaining bytes.
+ * Each input must either be decoded or be rejected as malformed.
+ */
 public final class HostFrames {
 
     private static final List<Consumer<byte[]>> READERS = List.of(

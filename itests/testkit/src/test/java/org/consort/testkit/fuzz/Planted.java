@@ -1,6 +1,8 @@
 package org.consort.testkit.fuzz;
 
-/** A bug that coverage-guided fuzzing finds in a short run, but random input does not. */
+/**
+ * A fuzz target with a planted bug that coverage-guided fuzzing finds in a short run, but purely random input does not.
+ */
 public final class Planted {
 
     private Planted() {}

@@ -11,38 +11,41 @@ import org.consort.testkit.sim.Payloads;
 /** The bugs that can be planted in a {@link Sequencer}. */
 public enum Bug {
     NONE,
-    /** Delivers what not everybody holds. */
+    /** Delivers items before all members have received them. */
     DELIVERS_UNSTABLE,
     /** Delivers an item a second time. */
     DELIVERS_TWICE,
-    /** Delivers what nobody submitted. */
+    /** Delivers an item that no member submitted. */
     INVENTS,
-    /** Leaves an index out. */
+    /** Skips a log index. */
     SKIPS_AN_INDEX,
     /** Swaps two items. */
     SWAPS,
-    /** Numbers the blocks of a sender in another order than its own. */
+    /** Orders a sender's blocks differently from the order in which the sender submitted them. */
     OVERTAKES,
-    /** Installs a view without delivering what was to come before it. */
+    /** Installs a view without first delivering the items that precede it. */
     FORGETS_THE_CUT,
-    /** Delivers after a view what belongs before it. */
+    /** Delivers items after a view change although they belong to the previous view. */
     DELIVERS_LATE,
     /** Adds one to a view's number. */
     MISCOUNTS_VIEWS,
-    /** Installs a view that it is not in. */
+    /** Installs a view that does not contain the local member. */
     STAYS,
     /** Forgets its undelivered blocks when the view changes. */
     FORGETS_ITS_OWN,
-    /** Never releases its own blocks. */
+    /** Never releases the slabs of its own blocks. */
     LEAKS,
-    /** Uses a block's slab without holding it. */
+    /** Uses a block's slab without retaining it. */
     DOES_NOT_RETAIN,
-    /** Wakes up without end. */
+    /** Requests immediate wakeups endlessly, which is a livelock. */
     SPINS,
-    /** Forms a view with whichever members are left. */
+    /** Forms a view from whichever members remain, even if they are not a majority. */
     IGNORES_QUORUMS;
 
-    /** Swaps the next two items up to the end, occasionally. */
+    /**
+     * If this bug is {@code SWAPS}, occasionally swaps the two items at position {@code next}, provided that both are
+     * before {@code end}. Returns true if it swapped them.
+     */
     boolean swapsNext(List<Item> held, int next, int end) {
         boolean swaps = this == SWAPS && next + 2 <= end && next % 5 == 0;
         if (swaps) {
@@ -51,7 +54,7 @@ public enum Bug {
         return swaps;
     }
 
-    /** What is delivered as an item's bytes. */
+    /** Returns the bytes to deliver for an item. The bug {@code INVENTS} replaces the bytes of one item. */
     byte[] deliveredBytes(Item item) {
         if (this != INVENTS || item.number() != 7) {
             return item.bytes();
@@ -61,7 +64,7 @@ public enum Bug {
         return Payloads.of(other, 0).array();
     }
 
-    /** What is installed as the next view. */
+    /** Returns the view to install. The bug {@code MISCOUNTS_VIEWS} changes the view's number at one member. */
     View counted(View next, MemberId self) {
         if (this != MISCOUNTS_VIEWS || next.rankOf(self) != 1) {
             return next;

@@ -14,10 +14,16 @@ import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 
-/** One numbered block, copied; and how things are written into frames. */
+/**
+ * A copy of a block together with its sequence number. This record also has the static methods that encode and decode
+ * the parts of the sequencer's frames.
+ */
 record Item(int origin, long number, Delivery level, int entries, byte[] bytes) {
 
-    /** Which attempt to change a view: the later attempt wins, then the higher rank. */
+    /**
+     * Identifies an attempt to change the view. The ballot with the higher attempt number wins, and the higher rank
+     * breaks ties.
+     */
     record Ballot(long attempt, int rank) implements Comparable<Ballot> {
         static final Ballot NONE = new Ballot(0, -1);
 
@@ -28,10 +34,12 @@ record Item(int origin, long number, Delivery level, int entries, byte[] bytes) 
         }
     }
 
-    /** The next view, and the items after the first {@code base} that come before it. */
+    /**
+     * A proposed next view, with the items to deliver before that view. The list omits the first {@code base} items.
+     */
     record Proposal(View view, long base, List<Item> items) {}
 
-    /** What is delivered of it, with these bytes. */
+    /** Returns the block to deliver for this item, with the given bytes as its content. */
     Block block(byte[] told) {
         return new Block(origin, level, entries, Slab.of(ByteBuffer.wrap(told)), 0, told.length);
     }

@@ -2,7 +2,7 @@ package org.consort.testkit.sequencer;
 
 import org.consort.spi.MalformedException;
 
-/** What a frame of a {@link Sequencer} is: its first byte. */
+/** The type of a {@link Sequencer} frame, which is encoded in the frame's first byte. */
 enum MessageKind {
     SUBMIT,
     DATA,

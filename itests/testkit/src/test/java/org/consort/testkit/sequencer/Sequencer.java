@@ -23,8 +23,9 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 
 /**
- * The oldest member numbers the blocks, every member acknowledges them, and a block that all members hold is delivered.
- * Whatever may be lost is sent again.
+ * A simple total-order protocol for testing the test kit. The oldest member assigns sequence numbers to the blocks,
+ * every member acknowledges them, and a block is delivered once all members have received it. Frames that may have been
+ * lost are retransmitted.
  */
 final class Sequencer implements Protocol {
 
@@ -66,7 +67,7 @@ final class Sequencer implements Protocol {
         return List.copyOf(held.subList((int) base, held.size()));
     }
 
-    /** Index of the item after the first {@code count}. */
+    /** Returns the log index that follows the first {@code count} held items and the items in {@code more}. */
     long indexAfter(long count, List<Item> more) {
         return view().index() + 1 + Item.indexes(held.subList(0, (int) count)) + Item.indexes(more);
     }
@@ -187,7 +188,7 @@ final class Sequencer implements Protocol {
         advance();
     }
 
-    /** Stable is what all members hold. */
+    /** Advances the stable sequence number, up to which all members have received the items, and announces it. */
     private void advance() {
         long all = held.size();
         for (Member member : view().members()) {
@@ -251,7 +252,9 @@ final class Sequencer implements Protocol {
         return view().members().get(view().rankOf(self)).ordinal();
     }
 
-    /** The next view is agreed on: delivers up to the cut and continues in that view. */
+    /**
+     * Installs the agreed next view: delivers the remaining items of the old view, and then continues in the new view.
+     */
     void install(Item.Proposal proposal, long now) {
         if (!proposal.view().contains(self) && bug != Bug.STAYS) {
             stopped = true;

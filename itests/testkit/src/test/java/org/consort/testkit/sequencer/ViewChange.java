@@ -16,7 +16,8 @@ import org.consort.testkit.sequencer.Item.Ballot;
 import org.consort.testkit.sequencer.Item.Proposal;
 
 /**
- * Agrees on the next view: single-decree agreement among the members of the last one, led by the oldest live member.
+ * Agrees on the next view by single-decree Paxos among the members of the current view. The oldest live member is the
+ * coordinator.
  */
 final class ViewChange {
 
@@ -28,12 +29,15 @@ final class ViewChange {
     private final Sequencer machine;
     private final Set<MemberId> suspects = new HashSet<>();
     private final Set<MemberId> dead = new HashSet<>();
-    /** The dead that took part in no decision without this member: only their deaths count. */
+    /**
+     * The members that died while in contact with this member, and so took part in no decision without it. Only these
+     * deaths reduce the size of the required quorum.
+     */
     private final Set<MemberId> inContact = new HashSet<>();
 
     private final Map<MemberId, Member> joiners = new LinkedHashMap<>();
     private final Set<MemberId> leavers = new HashSet<>();
-    /** What followed the view with this timeline and number. */
+    /** The proposal that was decided after each past view, by that view's timeline and number. */
     private final Map<List<Long>, Proposal> past = new HashMap<>();
 
     private boolean frozen;
@@ -52,7 +56,9 @@ final class ViewChange {
         this.machine = machine;
     }
 
-    /** True while a view change is in progress: nothing is numbered or acknowledged then. */
+    /**
+     * Returns true while a view change is in progress. No blocks are sequenced or acknowledged during a view change.
+     */
     boolean isFrozen() {
         return frozen;
     }
@@ -121,7 +127,10 @@ final class ViewChange {
         return Math.min(retryAt, pingAt);
     }
 
-    /** A frame of another view: its sender may have missed something, or this member has. */
+    /**
+     * Handles a frame from a different view, which means that either the sender or this member has missed a view
+     * change.
+     */
     void otherView(MemberId from, long timeline, long number, MessageKind kind) {
         if (kind == MessageKind.EXCLUDED && number > view().number()) {
             machine.stop().forEach(block -> block.slab().release());
@@ -175,7 +184,10 @@ final class ViewChange {
                 .findFirst();
     }
 
-    /** Starts a change if one is needed and this member is to lead it; else tells the leader what it wants. */
+    /**
+     * Starts a view change if one is needed and this member is the coordinator. Any other member forwards its pending
+     * requests to the coordinator.
+     */
     private void consider(long now) {
         boolean needed = view().members().stream().anyMatch(m -> isOut(m.id()) || mayLeave(m.id()))
                 || !joiners.isEmpty()
@@ -195,7 +207,8 @@ final class ViewChange {
             machine.context.stalled("only " + there.size() + " of " + view().size() + " members can be reached");
             return;
         }
-        // Not before: a late answer to the last ballot must not end it with fewer members than were asked.
+        // Set this only after the quorum check. Otherwise a late reply could complete the previous ballot with fewer
+        // members than that ballot had asked.
         asked = there;
         machine.context.stalled("");
         if (asked.size() == 1 && mayLeave(machine.self) && joiners.isEmpty() && accepted.equals(Ballot.NONE)) {
@@ -235,14 +248,18 @@ final class ViewChange {
         } else if (what == 1 && !view().contains(who.id())) {
             joiners.put(who.id(), who);
         } else if (what == 2) {
-            // A member has promised a ballot that nobody leads any more. Only another view change unfreezes it.
+            // A member is frozen because it promised a ballot whose coordinator has given up or is gone. Only another
+            // view change can unfreeze that member.
             mine = new Ballot(Math.max(mine.attempt(), who.ordinal()), mine.rank());
             somebodyIsFrozen = true;
         }
         consider(now);
     }
 
-    /** Whether everybody out of contact, the dead with the living, could have been a majority without these. */
+    /**
+     * Returns true if the members that are out of contact, whether dead or alive, could have formed a majority without
+     * the given members.
+     */
     private boolean othersMayHaveQuorum(Set<MemberId> members) {
         long heard = view().members().stream()
                 .filter(m -> inContact.contains(m.id()) && !members.contains(m.id()))
@@ -252,8 +269,9 @@ final class ViewChange {
     }
 
     /**
-     * A majority of the view; or, when crashes leave fewer, all that are left. Fewer than all would be unsafe: of five,
-     * three may have formed a view and two of those died, and the third may be the one that is not asked.
+     * Returns true if the given members are a quorum. Under the majority policy, that is a majority of the view or, if
+     * fewer members are alive, all live members. Fewer than all would be unsafe: three of five members may have formed
+     * a view, two of the three may have died, and the third may be the member that is not asked.
      */
     private boolean hasQuorum(Set<MemberId> members) {
         if (machine.bug == Bug.IGNORES_QUORUMS) {
@@ -323,7 +341,10 @@ final class ViewChange {
         propose(machine.self, ballot, Optional.of(next), now);
     }
 
-    /** Everybody holds what anybody delivered; after that comes the longest of what those asked hold. */
+    /**
+     * Builds the proposal from the members' reports. Every member already has all items that any member has delivered.
+     * The proposal adds the longest sequence of further items that any of the asked members has.
+     */
     private Proposal compose() {
         long base = reports.values().stream().mapToLong(Report::delivered).max().orElse(0);
         List<Item> items = List.of();
@@ -349,8 +370,9 @@ final class ViewChange {
     }
 
     /**
-     * Those that were asked and stay, then at most as many joiners. With a majority policy, those that stay have to
-     * outnumber the silent ones.
+     * Returns the members of the next view: the asked members that are not leaving, followed by at most the same number
+     * of joiners. Under the majority policy, members may leave only if the remaining members outnumber the unreachable
+     * members.
      */
     private List<Member> nextMembers() {
         long staying = asked.stream().filter(id -> !mayLeave(id)).count();
@@ -363,7 +385,7 @@ final class ViewChange {
                 .filter(m -> asked.contains(m.id()) && !(mayLeave && mayLeave(m.id())))
                 .forEach(members::add);
         if (members.isEmpty() && joiners.isEmpty()) {
-            // When all leave at once, this member is the last to go.
+            // If all members leave at once, this member stays for one more view and leaves last.
             members.add(view().members().get(view().rankOf(machine.self)));
         }
         int limit = Math.max(1, 2 * members.size());
@@ -378,7 +400,10 @@ final class ViewChange {
         return members;
     }
 
-    /** A leaver's own blocks come first. */
+    /**
+     * Returns true if the member has asked to leave. The local member may leave only after its own blocks have been
+     * delivered.
+     */
     private boolean mayLeave(MemberId id) {
         return leavers.contains(id) && !(id.equals(machine.self) && machine.hasPending());
     }
@@ -393,7 +418,7 @@ final class ViewChange {
                 .filter(id -> isOut(id) || !next.orElseThrow().view().contains(id))
                 .toList();
         if (!machine.context.recordExclusion(leftOut)) {
-            // The coordinator begins another ballot.
+            // Do not accept the proposal. The coordinator will retry with another ballot.
             return;
         }
         accepted = ballot;

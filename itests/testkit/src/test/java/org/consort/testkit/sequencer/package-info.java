@@ -1,7 +1,7 @@
 /**
- * A small correct protocol, and the same with planted bugs: proof that the test kit passes what is right and catches
- * what is wrong. One sequencer numbers, everybody acknowledges, and views change by a single-decree agreement
- * (Lamport's Paxos) among the members of the last view.
+ * A small, correct protocol with optional planted bugs, which proves that the test kit accepts correct protocols and
+ * catches faulty protocols. One sequencer orders the blocks, all members acknowledge them, and views change by
+ * single-decree Paxos (Lamport) among the members of the previous view.
  */
 @NullMarked
 package org.consort.testkit.sequencer;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Figures are repeatable, and only a correct protocol gets any. */
+/** Tests that protocol cost measurements are repeatable, and that they fail for a faulty protocol. */
 class ProtocolCostsTest {
 
     @Test

@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Test;
 
 class ProtocolSimTest {
 
-    /** Under load, a group is quiescent only by chance. */
+    /**
+     * The simulation waits for the group to become idle at the end of a run. With a process that still generates load,
+     * that would happen only by chance.
+     */
     @Test
     void process_that_restarts_during_the_final_settling_phase_generates_no_load() {
         Schedule schedule = Schedule.quiet(1, 3).load(new Schedule.Load(1_000_000, 10_000, 100, 1, 10_000));

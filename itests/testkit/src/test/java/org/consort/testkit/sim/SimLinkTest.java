@@ -13,7 +13,8 @@ class SimLinkTest {
             VirtualClock.MILLI / 2, 2 * VirtualClock.MILLI, 0.3, 60 * VirtualClock.MILLI, 1 << 20);
 
     /**
-     * A spike may delay the notice that the old link broke until a new one is up: then the receiver must not get it.
+     * A latency spike may delay the notification that the old link broke until a new link is up. The receiver must not
+     * get that stale notification then.
      */
     @Test
     void receiver_sees_alternating_link_up_and_down_events_that_end_with_the_current_link() {
@@ -33,7 +34,7 @@ class SimLinkTest {
         }
     }
 
-    /** Records what it is told of incoming links. */
+    /** An endpoint that records the up and down events of its incoming links. */
     private record End(MemberId id, SimThread simThread, List<String> heard) implements SimEndpoint {
 
         End(String name, VirtualClock clock) {

@@ -33,8 +33,9 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * The direct messages of one member: a session with each member of the view, and the timeouts of requests. It must
- * learn of a view before the application does. Group's thread, unless a method says otherwise.
+ * Manages the direct messages of one member: it keeps a session with each member of the view, and times out requests.
+ * It must be notified of a new view before the application is. Runs on the group's thread, unless a method is
+ * documented otherwise.
  */
 public final class DirectMessages implements MembershipListener {
 
@@ -51,20 +52,27 @@ public final class DirectMessages implements MembershipListener {
     private final Queue<ByteBuffer> loopback = new ArrayDeque<>();
 
     /**
-     * With {@code direct.inline}, application code runs at the end of a burst, never in the middle of a view change.
+     * The deliveries that wait to run on the group's thread if {@code direct.inline} is set. They are queued so that
+     * application code runs at the end of a burst, and never in the middle of a view change.
      */
     private final Queue<Runnable> inlineTasks = new ConcurrentLinkedQueue<>();
 
-    /** In the order of the view. Empty while this member is not in it. */
+    /** The session with each member, in the order of the view. Empty while this member is not in the view. */
     private volatile Map<MemberId, PeerSession> sessions = Map.of();
 
-    /** False until the first message, so that a group without direct messages does not pay for them. */
+    /**
+     * True once the first direct message was sent or received. Until then the work for each burst is skipped, so that a
+     * group without direct messages has no overhead.
+     */
     private volatile boolean isUsed;
 
-    /** Whether the sessions are about to be flushed anyway. */
+    /**
+     * True while the group's thread is delivering messages. It flushes the sessions afterwards, so it need not be
+     * woken.
+     */
     private boolean isDelivering;
 
-    /** @param receivers by subject; the application changes the map */
+    /** @param receivers the receivers by subject; the application changes the map concurrently */
     public DirectMessages(
             MemberContext context, Peers peers, FrameSender sender, Map<String, Consumer<DirectMessage>> receivers) {
         this.context = context;
@@ -79,7 +87,7 @@ public final class DirectMessages implements MembershipListener {
 
     // ---- any thread
 
-    /** Empty while this member is not in the view. */
+    /** Returns the session with each member of the view, or an empty map while this member is not in the view. */
     Map<MemberId, PeerSession> sessions() {
         return sessions;
     }
@@ -98,7 +106,7 @@ public final class DirectMessages implements MembershipListener {
         try {
             context.executor().wake();
         } catch (RejectedExecutionException e) {
-            // The transport is closed, so this member is about to end. That completes all calls.
+            // The transport is closed, so this member is about to end. Ending completes all pending calls.
         }
     }
 
@@ -154,7 +162,10 @@ public final class DirectMessages implements MembershipListener {
         return true;
     }
 
-    /** This member has ended. Another thread calls this if the group's thread is gone. */
+    /**
+     * Closes all sessions and fails their pending calls, because this member has ended. It is called on another thread
+     * if the group's thread is gone.
+     */
     public void close(String why) {
         Collection<PeerSession> open = sessions.values();
         sessions = Map.of();
@@ -166,7 +177,7 @@ public final class DirectMessages implements MembershipListener {
 
     // ---- the duty cycle
 
-    /** Handles the body of a frame. */
+    /** Passes the body of a received frame to the session with its sender. */
     public void receive(Peer from, ByteReader body, long nowNanos) {
         isUsed = true;
         PeerSession session = sessions.get(from.id);
@@ -177,7 +188,7 @@ public final class DirectMessages implements MembershipListener {
         }
     }
 
-    /** Delivers what has arrived, and sends what waits. */
+    /** Delivers the messages that have arrived, and sends the queued bytes. Called at the end of each burst. */
     public void burstEnd(long nowNanos) {
         if (!isUsed && inlineTasks.isEmpty()) {
             return;
@@ -211,7 +222,7 @@ public final class DirectMessages implements MembershipListener {
         });
     }
 
-    /** Ends the requests whose time is over. */
+    /** Fails the requests whose timeout has expired, with an unknown outcome. */
     public void deadline(long nowNanos) {
         for (PendingCall<?> request : deadlines) {
             if (request.deadlineNanos > nowNanos) {

@@ -28,7 +28,10 @@ import org.consort.spi.Blocking;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link Messenger} of one subject. It outlives the incarnations of this node's member. Any thread. */
+/**
+ * The implementation of {@link Messenger} for one subject. It outlives the incarnations of this node's member, and
+ * passes each call to the sessions of the current incarnation. May be called from any thread.
+ */
 public final class GroupMessenger implements Messenger {
 
     private static final Duration MAX_TIMEOUT = Duration.ofDays(10_000);
@@ -36,17 +39,17 @@ public final class GroupMessenger implements Messenger {
     /** The group that the messenger belongs to. */
     public interface Owner {
 
-        /** The receivers of all subjects, in a concurrent map. */
+        /** Returns the concurrent map of the receivers of all subjects. */
         Map<String, Consumer<DirectMessage>> receivers();
 
-        /** The direct messages of the current incarnation; null between two incarnations. */
+        /** Returns the direct messages of the current incarnation, or null between two incarnations. */
         @Nullable
         DirectMessages directMessages();
 
-        /** The failure of a call while this node is not in the group. */
+        /** Returns the failure for a call that is made while this node is not in the group. */
         Outcome.Failure<?> notAMember();
 
-        /** Creates a future that callbacks can't wait for. */
+        /** Creates a future that throws an exception, instead of deadlocking, if a callback waits for it. */
         <T> CompletableFuture<T> future();
 
         long random();
@@ -65,8 +68,8 @@ public final class GroupMessenger implements Messenger {
 
     @Override
     public Registration registerReceiver(Consumer<DirectMessage> receiver) {
-        // An object of its own, so that closing this registration again does not remove a later one of the same
-        // receiver.
+        // Wraps the receiver in a new object, so that closing this registration twice does not remove a later
+        // registration of the same receiver.
         Consumer<DirectMessage> registered = requireNonNull(receiver, "receiver")::accept;
         if (owner.receivers().putIfAbsent(subject, registered) != null) {
             throw new IllegalStateException(
@@ -140,8 +143,9 @@ public final class GroupMessenger implements Messenger {
     }
 
     /**
-     * @param earlier the failure to report if no member executes the request; one that is worth a retry takes
-     *     precedence
+     * Asks the members one after the other, until one of them executes the request.
+     *
+     * @param earlier the failure to report if no member executes the request; a retryable failure takes precedence
      */
     private static void askInTurn(
             List<MemberId> members,
@@ -173,7 +177,12 @@ public final class GroupMessenger implements Messenger {
     /** Sends one request to a member. */
     private interface Ask extends Function<MemberId, CompletableFuture<ByteBuffer>> {}
 
-    /** @param how gets the members of the view */
+    /**
+     * Validates a request, computes its deadline, and lets {@code how} send it.
+     *
+     * @param how receives the sessions with the members of the view, and a function that sends the request to one
+     *     member
+     */
     private <T> CompletableFuture<T> request(
             ByteBuffer payload,
             Duration timeout,
@@ -190,7 +199,10 @@ public final class GroupMessenger implements Messenger {
         });
     }
 
-    /** A call uses one incarnation and one view from start to end. */
+    /**
+     * Runs an action with the current sessions, so that a call uses one incarnation and one view from start to end.
+     * Fails if this node is not in the group.
+     */
     private <T> CompletableFuture<T> asMember(
             BiFunction<DirectMessages, Map<MemberId, PeerSession>, CompletableFuture<T>> action) {
         DirectMessages direct = owner.directMessages();

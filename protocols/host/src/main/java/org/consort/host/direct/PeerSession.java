@@ -34,14 +34,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The direct messages between this member and one other, for as long as that is in the view.
+ * Sends and receives the direct messages between this member and one peer, for as long as that peer is in the view.
  *
- * <p>Three kinds of threads use it. Callers append records to the {@link SendBuffer} under this object's lock. The
- * group's thread sends and receives bytes without that lock, so a large message does not delay it. The delivery thread
- * empties the inbox: it calls receivers and completes futures.
+ * <p>Three kinds of threads use a session. Callers append records to the {@link SendBuffer} under this object's lock.
+ * The group's thread sends and receives bytes without that lock, so a large message does not delay it. The delivery
+ * thread empties the inbox: it calls receivers and completes futures.
  *
- * <p>Flow control can't deadlock. Bytes flow regardless of what receivers do, since a sender limits its messages when
- * it accepts them. The inbox pauses only while too many bytes of replies wait for the network.
+ * <p>Flow control can't deadlock. Bytes keep flowing regardless of what receivers do, because the sender enforces the
+ * limit when it accepts a message from its caller. Delivery from the inbox pauses only while too many bytes of replies
+ * are waiting for the network.
  */
 final class PeerSession implements ReceivedMessage.Answers {
 
@@ -58,8 +59,8 @@ final class PeerSession implements ReceivedMessage.Answers {
      * The state that the sessions of a member share.
      *
      * @param delivery runs receivers and completes futures, one task at a time
-     * @param deadlines of all requests
-     * @param wake has the group's thread send what was appended
+     * @param deadlines all pending requests, ordered by deadline
+     * @param wake wakes the group's thread so that it sends the appended records
      */
     record Shared(
             MemberContext context,
@@ -83,19 +84,19 @@ final class PeerSession implements ReceivedMessage.Answers {
     private final AtomicLong queuedReplyBytes = new AtomicLong();
     private final AtomicBoolean delivering = new AtomicBoolean();
 
-    // Written under the lock.
+    // These fields are written under this object's lock.
     private volatile long lastId;
     private long replyBytes;
     private volatile long pausedUntilAcknowledged;
     private Outcome.@Nullable NotExecuted<?> closed;
 
-    // Written by the delivery thread.
+    // These fields are written by the delivery thread.
     private volatile long processedByPeer;
     private volatile long processedLocally;
     private long reportedHere;
     private boolean hasUnsentAnswers;
 
-    // Written by the group's thread.
+    // These fields are written by the group's thread.
     private long lastIdReceived;
     private long reachedNanos;
     private volatile boolean isSuspected;
@@ -147,7 +148,8 @@ final class PeerSession implements ReceivedMessage.Answers {
             shared.deadlines().add(call);
             buffer.publish();
         }
-        // A request that its caller has cancelled no longer counts.
+        // Removes the request when its future completes, so that a request that its caller has cancelled no longer
+        // counts towards the limit.
         call.future.handle((reply, failure) -> forget(call));
         shared.wake().run();
         return call.future;
@@ -189,7 +191,10 @@ final class PeerSession implements ReceivedMessage.Answers {
                                 + " has no memory for it now: send less at a time, and do not block the callback thread");
     }
 
-    /** Returns null if there is no memory. */
+    /**
+     * Writes a message or request to the send buffer without publishing it, and returns its pending call. Returns null
+     * if there is no memory for it.
+     */
     private <T> @Nullable PendingCall<T> write(
             RecordType type, byte[] subject, ByteBuffer payload, long deadlineNanos) {
         ByteBuffer bytes = payload.slice();
@@ -223,7 +228,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         shared.wake().run();
     }
 
-    /** Returns false if the session is closed, or there is no memory. */
+    /** Appends an answer to the send buffer. Returns false if the session is closed, or there is no memory for it. */
     private synchronized boolean append(RecordType type, long id, ByteBuffer payload) {
         long end = closed != null
                 ? -1
@@ -235,7 +240,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         replyBytes += RecordType.HEADER_BYTES + payload.remaining();
         if (replyBytes >= RecordType.WINDOW_BYTES) {
             replyBytes = 0;
-            // A short tail is not acknowledged at once.
+            // The last few bytes are not awaited, because the peer does not acknowledge a short tail immediately.
             pausedUntilAcknowledged = end - ReliableLink.ACKNOWLEDGED_BYTES;
         }
         return true;
@@ -243,7 +248,10 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     // ---- the group's thread
 
-    /** Whether a payload is worth its memory. Nothing else limits the replies that wait for a slow callback thread. */
+    /**
+     * Returns true if the payload of an incoming record should be kept in memory, and false if it should be skipped.
+     * This is the only limit on the replies that wait for a slow callback thread.
+     */
     private boolean shouldBuffer(Received header) {
         if (header.type() == RecordType.REPLY) {
             return header.length() <= largestBytes()
@@ -271,7 +279,8 @@ final class PeerSession implements ReceivedMessage.Answers {
     }
 
     /**
-     * A group does not always remove a member that this one can't reach, so messages can't rely on a view to end them.
+     * Fails the pending messages with an unknown outcome if the peer has been unreachable for too long. They can't rely
+     * on a view change to end them, because the group does not always remove a member that this member can't reach.
      */
     void tick(boolean suspected, long nowNanos) {
         isSuspected = suspected;
@@ -294,12 +303,12 @@ final class PeerSession implements ReceivedMessage.Answers {
         }
     }
 
-    /** Any thread. */
+    /** Returns true if the peer was suspected at the last tick. May be called from any thread. */
     boolean isSuspected() {
         return isSuspected;
     }
 
-    /** Has the delivery thread empty the inbox, unless it does so already. */
+    /** Schedules the delivery of the inbox on the delivery thread, unless it is already scheduled. */
     void startDelivery() {
         if (hasWork() && delivering.compareAndSet(false, true)) {
             shared.delivery().execute(this::deliverSome);
@@ -311,15 +320,16 @@ final class PeerSession implements ReceivedMessage.Answers {
     }
 
     /**
-     * Ends the session. What has arrived is still delivered, before any later callback. Then all other calls fail.
+     * Ends the session. The records that have arrived are still delivered, before any later callback. All calls that
+     * are still pending after that fail.
      *
-     * @param notSent the failure of calls that were not sent completely, and of later ones
+     * @param notSent the failure for calls that were not sent completely, and for later calls
      */
     void close(Outcome.NotExecuted<?> notSent) {
         synchronized (this) {
             closed = notSent;
         }
-        // A slab belongs to the group's thread. If that is gone, the garbage collector frees the memory.
+        // Only the group's thread may release a slab. If that thread is gone, the garbage collector frees the memory.
         boolean isCertain = context.executor().isCurrent();
         if (isCertain) {
             buffer.close();
@@ -343,7 +353,8 @@ final class PeerSession implements ReceivedMessage.Answers {
     // ---- the delivery thread
 
     /**
-     * Gives way to other callbacks after each record, so that a slow receiver does not delay them by a whole window.
+     * Delivers records from the inbox. It yields to other queued callbacks after each record, so that a slow receiver
+     * does not delay them by a whole window of messages.
      */
     private void deliverSome() {
         boolean isInline = context.settings().directInline();
@@ -369,10 +380,12 @@ final class PeerSession implements ReceivedMessage.Answers {
             complete(record);
             return;
         }
-        // The sender may take a reply as proof that there is room for its next request.
+        // Updated before the receiver is called, because the sender may take a reply as proof that there is room for
+        // its next request.
         processedLocally = record.id();
         callReceiver(record);
-        // Requests that are answered late, or never, must not close the sender's window.
+        // Progress is also reported for requests from time to time, so that requests that are answered late, or never,
+        // don't exhaust the sender's window.
         boolean isReportDue = record.id() - reportedHere >= REPORT_BYTES;
         if (record.type() == RecordType.MESSAGE || isReportDue) {
             append(RecordType.PROCESSED, record.id(), NO_PAYLOAD);
@@ -415,7 +428,10 @@ final class PeerSession implements ReceivedMessage.Answers {
         shared.wake().run();
     }
 
-    /** Receivers run in order, so any answer shows that the messages before it were processed. */
+    /**
+     * Completes the call that an answer refers to. It also completes all earlier messages, because receivers run in
+     * order, so any answer shows that they were processed.
+     */
     private void complete(Received answer) {
         processedByPeer = Math.max(processedByPeer, answer.id());
         PendingCall<Void> message;
@@ -431,7 +447,8 @@ final class PeerSession implements ReceivedMessage.Answers {
         if (request == null) {
             return;
         }
-        // Before the caller's stages run, since they may ask again.
+        // The request is removed before its future completes, because the caller's dependent stages may send the next
+        // request.
         forget(request);
         if (answer.type() == RecordType.REPLY && answer.payload() != null) {
             request.future.complete(ByteBuffer.wrap(answer.payload()));

@@ -4,7 +4,7 @@ import java.util.Comparator;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
 
-/** A message or request of this member that has no outcome yet. */
+/** A message or request that this member has sent, and that has no outcome yet. */
 final class PendingCall<T> {
 
     static final Comparator<PendingCall<?>> BY_DEADLINE = Comparator.<PendingCall<?>>comparingLong(
@@ -16,7 +16,7 @@ final class PendingCall<T> {
     final long id;
     final CompletableFuture<T> future;
 
-    /** The offset in the stream after its last byte. */
+    /** The offset in the outgoing stream after the last byte of this call's record. */
     final long end;
 
     final long deadlineNanos;

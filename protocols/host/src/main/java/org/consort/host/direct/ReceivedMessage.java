@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.DirectMessage;
 import org.consort.MemberId;
 
-/** A message as its receiver sees it. It is answered at most once. Any thread. */
+/**
+ * An incoming message or request, as it is passed to the application's receiver. It can be answered at most once, from
+ * any thread.
+ */
 final class ReceivedMessage implements DirectMessage {
 
     private final MemberId sender;
@@ -60,14 +63,14 @@ final class ReceivedMessage implements DirectMessage {
         answers.fail(RecordType.REJECTED, record.id(), why);
     }
 
-    /** Answers with a failure, unless there is an answer already. */
+    /** Answers with a failure, unless the message was already answered. */
     void fail(RecordType type, String detail) {
         if (!answered.getAndSet(true)) {
             answers.fail(type, record.id(), detail);
         }
     }
 
-    /** The receiver has returned. That is the answer to a message that is not a request. */
+    /** Records that the receiver has returned. For a message that is not a request, that counts as the answer. */
     void processed() {
         if (!isRequest()) {
             answered.set(true);

@@ -9,19 +9,19 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
-/** Splits the byte stream from a member into {@linkplain RecordType records}. Group's thread. */
+/** Splits the incoming byte stream from one member into {@linkplain RecordType records}. Runs on the group's thread. */
 final class RecordReader {
 
     /**
      * A complete record.
      *
-     * @param length of the payload
+     * @param length the length of the payload
      * @param payload null if it was skipped, or does not fit in the free memory
      */
-    @SuppressWarnings("ArrayRecordComponent") // The receiver gets the array itself.
+    @SuppressWarnings("ArrayRecordComponent") // The payload is an array so that the receiver can get it without a copy.
     record Received(RecordType type, long id, String subject, int length, byte @Nullable [] payload) {
 
-        /** The memory that it takes if it is a reply. */
+        /** Returns the size of the buffered payload if this record is a reply, and otherwise 0. */
         int replyBytes() {
             return type == RecordType.REPLY && payload != null ? length : 0;
         }
@@ -36,13 +36,13 @@ final class RecordReader {
     private @Nullable Received current;
     private int filled;
 
-    /** @param shouldBuffer gets a record without its payload, and decides whether that is read or skipped */
+    /** @param shouldBuffer receives a record without its payload, and decides whether the payload is read or skipped */
     RecordReader(Predicate<Received> shouldBuffer, Consumer<Received> records) {
         this.shouldBuffer = shouldBuffer;
         this.records = records;
     }
 
-    /** The header and subject of a record. */
+    /** Encodes the header and the subject of a record. */
     static ByteBuffer header(RecordType type, long id, byte[] subject, int payloadBytes) {
         return ByteBuffer.allocate(RecordType.HEADER_BYTES + subject.length)
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -110,7 +110,9 @@ final class RecordReader {
         return filled == record.length();
     }
 
-    /** One large message must not end the member. */
+    /**
+     * Allocates an array, or returns null if the heap has no room, because one large message must not end the member.
+     */
     private static byte @Nullable [] allocate(int length) {
         try {
             return new byte[length];

@@ -7,17 +7,17 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 
 /**
- * A byte stream in each direction between two members, over links that lose frames when they break or are replaced. The
- * protocol is go-back-N with negative acknowledgements: bytes are sent again only if the other side has seen a gap, so
- * a slow link gets no duplicates. A sender that waits for an acknowledgement sends an empty frame at each tick, which
- * reveals a lost tail. Group's thread.
+ * A reliable byte stream in each direction between two members, on top of links that lose frames when they break or are
+ * replaced. The protocol is go-back-N with negative acknowledgements: bytes are retransmitted only if the other side
+ * has seen a gap, so a slow link gets no duplicates. A sender that waits for an acknowledgement sends an empty frame at
+ * each tick, which reveals the loss of the last frames. Runs on the group's thread.
  *
  * <p>A frame is {@code [byte acknowledge now][long received][int attempt with a gap][int attempt][long offset][bytes]}.
- * The attempt is incremented at each retransmission, so that all frames behind one gap cause only one.
+ * The attempt is incremented at each retransmission, so that all frames after one gap trigger only one retransmission.
  */
 final class ReliableLink {
 
-    /** Where frames go. */
+    /** Sends this link's frames to the other member. */
     interface Output {
 
         /** Returns false if the frame was not accepted. */
@@ -27,8 +27,8 @@ final class ReliableLink {
     private static final long IN_FLIGHT_LIMIT_BYTES = 1 << 20;
 
     /**
-     * A sender asks for an acknowledgement when this much is in flight. It must not exceed the smallest congestion
-     * window.
+     * The number of bytes in flight at which a sender requests an acknowledgement. It must not exceed the smallest
+     * congestion window.
      */
     static final long ACKNOWLEDGED_BYTES = 8 << 10;
 
@@ -53,30 +53,33 @@ final class ReliableLink {
     private int attemptWithGap;
     private boolean acknowledgementDue;
 
-    /** @param input consumes the bytes that arrive, in order and once */
+    /** @param input consumes the bytes that arrive, in order and exactly once */
     ReliableLink(SendBuffer buffer, Consumer<ByteReader> input, Output output) {
         this.buffer = buffer;
         this.input = input;
         this.output = output;
     }
 
-    /** The other member has everything before this offset. Any thread. */
+    /** Returns the offset up to which the other member has acknowledged the stream. May be called from any thread. */
     long acknowledged() {
         return acknowledged;
     }
 
-    /** The other member has nothing from this offset on. */
+    /** Returns the highest offset that was ever sent. The other member can't have any bytes from this offset on. */
     long highestSent() {
         return highestSent;
     }
 
-    /** Frames were dropped before this link was created. Asks for them without waiting for the sender's next probe. */
+    /**
+     * Requests a retransmission without waiting for the sender's next probe, because its first frames were dropped
+     * before this link was created.
+     */
     void missedStart() {
         attemptWithGap = FIRST_ATTEMPT;
         acknowledgementDue = true;
     }
 
-    /** Handles the body of a frame. */
+    /** Handles the body of a received frame: its acknowledgement, any gap that it reports, and its bytes. */
     void receive(ByteReader in, long nowNanos) {
         boolean acknowledgeNow = in.getFlag();
         long theirReceived = in.getLong(0, highestSent);
@@ -107,9 +110,10 @@ final class ReliableLink {
     }
 
     /**
-     * Returns whether the other member has shown since the last tick that it gets this member's frames.
+     * Does the periodic work, and returns true if the other member has shown since the last tick that it receives this
+     * member's frames.
      *
-     * @param isAwaited whether to ask for such a sign even if everything is acknowledged
+     * @param isAwaited whether to probe the other member even if everything is acknowledged
      */
     boolean tick(boolean isAwaited, long nowNanos) {
         boolean isComplete = acknowledged == buffer.end();
@@ -118,7 +122,8 @@ final class ReliableLink {
         probeDue = !hasProgress && (acknowledged < sent || isAwaited);
         acknowledgedAtTick = acknowledged;
         isHeard = false;
-        // Slow start, as in TCP (RFC 5681): an old window says nothing about the path.
+        // Restarts with slow start after an idle period, as in TCP (RFC 5681), because an old window no longer reflects
+        // the network path.
         boolean isIdle = window.bytes() > 4 * ACKNOWLEDGED_BYTES
                 && 2 * (sent - acknowledged) < window.bytes()
                 && nowNanos - timedNanos > IDLE_NANOS;
@@ -128,7 +133,9 @@ final class ReliableLink {
         return isReachable;
     }
 
-    /** Sends what the window and the link have room for. */
+    /**
+     * Sends as many bytes as the congestion window and the link allow, and any acknowledgement or probe that is due.
+     */
     void flush(Frame frame, long nowNanos) {
         while (sent < buffer.end() && sent - acknowledged < window.bytes()) {
             header(frame, false);
@@ -141,7 +148,8 @@ final class ReliableLink {
             }
             sent += length;
             highestSent = Math.max(highestSent, sent);
-            // Small bursts must not open the window: a traffic shaper lets them pass at any speed (RFC 7661).
+            // Only well-filled windows are timed. Small bursts must not enlarge the window, because a traffic shaper
+            // lets them pass at any speed (RFC 7661).
             if (acknowledgeNow && 2 * inFlight >= window.bytes()) {
                 timedNanos = nowNanos;
                 window.sent(sent, inFlight, 0, nowNanos);

@@ -9,14 +9,14 @@ import org.consort.spi.Slab;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of a stream that the other member has not acknowledged yet. One thread at a time appends, and the group's
- * thread reads and discards at the same time without a lock.
+ * Buffers the bytes of an outgoing stream until the other member has acknowledged them. One thread at a time appends,
+ * while the group's thread concurrently reads and discards without a lock.
  */
 final class SendBuffer {
 
     private static final int SEGMENT_BYTES = SlabPool.SLAB_BYTES;
 
-    /** A part of the stream. Segments begin at multiples of their size. */
+    /** A fixed-size part of the stream. Segments begin at offsets that are multiples of their size. */
     private static final class Segment {
         final long start;
         final Slab slab;
@@ -30,30 +30,36 @@ final class SendBuffer {
 
     private final SlabPool pool;
 
-    /** The segments in which the written and the published bytes end. Only the appending thread uses them. */
+    /**
+     * The segment in which the written bytes end; the next field is the segment in which the published bytes end. Only
+     * the appending thread uses them.
+     */
     private Segment last;
 
     private Segment lastPublished;
     private long written;
     private volatile long end;
 
-    /** Only the group's thread uses it. */
+    /** The oldest segment that is not discarded yet. Only the group's thread uses it. */
     private Segment first;
 
     SendBuffer(SlabPool pool) {
         this.pool = pool;
-        // Most members never exchange a message, so the stream starts without memory.
+        // Most pairs of members never exchange a direct message, so the buffer starts with an empty segment.
         first = new Segment(-SEGMENT_BYTES, Slab.of(ByteBuffer.allocate(0)));
         last = first;
         lastPublished = first;
     }
 
-    /** The offset after the last complete record. Any thread. */
+    /** Returns the offset after the last published record. May be called from any thread. */
     long end() {
         return end;
     }
 
-    /** Writes a record behind the last published one. Returns the offset after it, or -1 if there is no memory. */
+    /**
+     * Writes a record after the last published record, without publishing it. Returns the offset after the new record,
+     * or -1 if there is no memory for it.
+     */
     long write(ByteBuffer header, ByteBuffer payload) {
         written = end;
         last = lastPublished;
@@ -69,7 +75,7 @@ final class SendBuffer {
         }
     }
 
-    /** Adds the record that was just written to the stream. */
+    /** Makes the record that was just written available for sending. */
     void publish() {
         lastPublished = last;
         end = written;
@@ -92,8 +98,8 @@ final class SendBuffer {
     private Segment after(Segment segment) {
         Segment next = segment.next;
         if (next == null) {
-            // A transport sends the pool's direct memory without copying it. The rest of a large message waits on the
-            // heap.
+            // Prefers the pool's direct memory, which a transport can send without copying. If the pool is exhausted,
+            // the rest of a large message waits on the heap.
             SlabPool.Loan loan = pool.lend();
             next = new Segment(
                     segment.start + SEGMENT_BYTES,
@@ -126,7 +132,7 @@ final class SendBuffer {
         }
     }
 
-    /** Frees everything. No thread may append any more. */
+    /** Frees all segments. No thread may append after this call. */
     void close() {
         release(first);
     }

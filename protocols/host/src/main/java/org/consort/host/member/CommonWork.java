@@ -11,8 +11,9 @@ import org.consort.host.kernel.context.Phase;
 import org.consort.spi.protocol.Protocol;
 
 /**
- * What a member does in all its {@linkplain Role roles}: the order in which the parts work, and the frames that are
- * always handled. Group's thread.
+ * The work that a member does in all its {@linkplain Role roles}. It defines the order in which the member's components
+ * run at the end of a burst, at deadlines and at ticks, and it routes the frames that are handled in every phase. Runs
+ * on the group's thread.
  */
 final class CommonWork implements DutyCycle.Work {
     private final Parts parts;
@@ -90,8 +91,9 @@ final class CommonWork implements DutyCycle.Work {
     }
 
     /**
-     * Starts another burst if the only member of a group has made room in its window. Such a member delivers its own
-     * blocks at the end of a burst, and gets no frames, so its remaining submissions would wait for the next tick.
+     * Starts another burst if the only member of a group has room in its send window again. Such a member delivers its
+     * own blocks at the end of a burst and receives no frames, so its remaining submissions would otherwise wait for
+     * the next tick.
      */
     private void continueIfAlone() {
         if (protocolAccepts() && parts.peers.members().isEmpty()) {
@@ -127,7 +129,10 @@ final class CommonWork implements DutyCycle.Work {
         return Math.min(next, parts.stackChange.nextDeadlineNanos());
     }
 
-    /** A step may start or end the membership, so the role is asked for after those that may. */
+    /**
+     * Runs the periodic work of all components. A step may start or end the membership, so the current role is looked
+     * up again after such steps.
+     */
     @Override
     public void tick(long now, long lateNanos) {
         parts.silence.tick(now, lateNanos);

@@ -4,15 +4,16 @@ import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.kernel.context.MemberContext;
 
 /**
- * The event loop of the group's thread. It handles frames and events as they arrive. At the end of each burst it sends
- * everything that waits together, and sets the timer. Nothing in it blocks.
+ * Drives a member's work on the group's thread. Frames and events are handled as they arrive. At the end of each burst
+ * of them, this class sends everything that is waiting in one batch, and sets the timer for the next deadline or
+ * periodic tick. Nothing in it blocks.
  *
  * <p>An idle member ticks less often, and so sends fewer heartbeats. Any activity, or a missing heartbeat, restores the
  * usual interval.
  */
 final class DutyCycle {
 
-    /** Gives nodes with similar names different offsets. */
+    /** A hash multiplier that gives nodes with similar names different tick offsets. */
     private static final long SCATTER = 0x9E3779B9L;
 
     private static final int IDLE_FACTOR = 4;
@@ -20,24 +21,27 @@ final class DutyCycle {
     /** A member becomes idle after this many ticks without activity. */
     private static final int ACTIVE_TICKS = 10;
 
-    /** What the member does in a cycle. */
+    /** The member's work that a duty cycle triggers. */
     interface Work {
-        /** Does what was deferred until the protocol had returned, and sends everything that waits. */
+        /** Does the work that was deferred until the protocol had returned, and sends everything that is waiting. */
         void endBurst(long nowNanos);
 
-        /** Runs after that, outside the cycle, and may end the member. */
+        /** Runs after {@code endBurst}, outside the duty cycle, and may end the member. */
         void afterBurst(long nowNanos);
 
         /** Runs the timers that are due. */
         void deadline(long nowNanos);
 
-        /** When the next timer is due. */
+        /** Returns the time at which the next timer is due. */
         long nextDeadlineNanos();
 
-        /** Does the periodic work, this long after it was due. */
+        /** Does the periodic work. The second argument is the time by which this tick is late. */
         void tick(long nowNanos, long lateNanos);
 
-        /** Whether the member waits for nothing, and has heard all others since this time. */
+        /**
+         * Returns true if the member has no pending work, and has received a frame from every other member since the
+         * given time.
+         */
         boolean isSettled(long sinceNanos);
     }
 
@@ -65,7 +69,7 @@ final class DutyCycle {
         this.joinTickNanos = Math.max(1, context.settings().timing().joinRetryNanos() / 8);
     }
 
-    /** Ends a burst of frames, events or tasks. */
+    /** Ends a burst of frames, events or tasks: sends everything that is waiting, and sets the timer. */
     void end() {
         if (inCycle || context.hasEnded()) {
             return;
@@ -90,7 +94,10 @@ final class DutyCycle {
         arm();
     }
 
-    /** A deadline has passed. */
+    /**
+     * Runs the timers that are due, and the periodic work if a tick is due. Called when the requested deadline has
+     * passed.
+     */
     void deadline(long now) {
         wakeNanos = Long.MAX_VALUE;
         work.deadline(now);
@@ -108,23 +115,26 @@ final class DutyCycle {
         }
     }
 
-    /** All groups of a node tick together, because waking a thread costs more than the tick of an idle group. */
+    /**
+     * Returns the time of the next tick. It is aligned so that all groups of a node tick together, because waking a
+     * thread costs more than the tick of an idle group.
+     */
     private long tickAfter(long now, long intervalNanos) {
         long offset = context.self().name().hashCode() * SCATTER;
         return now + intervalNanos - Math.floorMod(now + offset, intervalNanos);
     }
 
-    /** When the group's thread last ran its periodic work. Any thread. */
+    /** Returns the time at which the group's thread last ran its periodic work. May be called from any thread. */
     long tickedNanos() {
         return tickedNanos;
     }
 
-    /** The thread that last ran the periodic work. Any thread. */
+    /** Returns the thread that last ran the periodic work. May be called from any thread. */
     Thread thread() {
         return thread;
     }
 
-    /** Sets the timer again, since another thread runs the timers from now on. */
+    /** Forces the timer to be set again, because another thread runs the timers from now on. */
     void rearm() {
         wakeNanos = Long.MAX_VALUE;
         nextTickNanos = Math.min(nextTickNanos, context.now());
@@ -135,7 +145,8 @@ final class DutyCycle {
             return;
         }
         long next = Math.min(nextTickNanos, work.nextDeadlineNanos());
-        // A time that has passed is set again: an OutOfMemoryError may have prevented the timer from being set.
+        // An unchanged deadline that has already passed is set again, because an OutOfMemoryError may have prevented
+        // the timer from being set.
         if (next != wakeNanos || next <= context.now()) {
             wakeNanos = next;
             context.executor().wakeAt(next);

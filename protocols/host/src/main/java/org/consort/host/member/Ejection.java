@@ -17,12 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes members that a model ejects. An ejected member leaves gracefully as soon as it knows, so that the others need
- * no quorum without it and lose nothing that only it holds. Then it rejoins with the group's state. The others give it
- * {@code leave.timeout.ms} to do so. After that they suspect it until it has left the view, since it may be unable to
- * apply the entry that ejects it. Group's thread.
+ * Removes members whose state a model no longer trusts (ejects). An ejected member leaves gracefully as soon as it
+ * learns of the ejection, so that the other members need no quorum without it and lose no entries that only it holds.
+ * It then rejoins with a fresh copy of the group's state. The other members give it {@code leave.timeout.ms} to leave.
+ * After that they suspect it until it has left the view, because it may be unable to apply the entry that ejects it.
+ * Runs on the group's thread.
  *
- * <p>Meanwhile its state can't be trusted: it takes no submissions, answers no votes, and sponsors no joiners.
+ * <p>Until it has left, an ejected member accepts no submissions, answers no votes, and sponsors no joiners, because
+ * its state can't be trusted.
  */
 final class Ejection {
 
@@ -60,13 +62,14 @@ final class Ejection {
         this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
 
-    /** A model ejects a member: this one, or another one of the view. */
+    /** Handles a model's request to eject a member, which may be this member or another member of the view. */
     void eject(MemberId member, String because, long nowNanos) {
         String cut = because.length() > WHY_LIMIT ? because.substring(0, WHY_LIMIT) + "…" : because;
         if (state.isDurable() && member.name().equals(context.self().name())) {
             context.notes().distrust(true);
             if (context.isJoining() && state.hasProtocol()) {
-                // Another incarnation would only apply the same log again.
+                // A node that is recovering from its log does not end, because another incarnation would only apply the
+                // same log again.
                 return;
             }
         }
@@ -97,7 +100,8 @@ final class Ejection {
                     "CONSORT-H202 group={} member={} leaves to rejoin why=\"{}\"", context.name(), context.self(), why);
             context.counters().add(Count.EJECTIONS);
             context.ejected(true, why);
-            // If all members failed at the same entry, one has to stay, or the group's state is lost with the last one.
+            // The oldest member waits before it leaves. If all members have failed at the same entry, one has to stay,
+            // or the group's state would be lost.
             boolean oldest = state.view().rankOf(context.self()) == 0;
             leaveFromNanos = oldest ? nowNanos + suspicionNanos : nowNanos;
             leaveUntilNanos = leaveFromNanos + leaveNanos;
@@ -108,7 +112,8 @@ final class Ejection {
     }
 
     void tick(long nowNanos) {
-        // The host also ejects a member whose state is sound, for as long as a model is missing.
+        // The condition also stays while a model is missing, because the host then ejects a member even though its
+        // state is sound.
         if (!state.isAlone()
                 || !context.distrusted().get() && state.missingModel().isEmpty()) {
             distrusted.clear();

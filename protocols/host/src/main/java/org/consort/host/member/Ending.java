@@ -19,7 +19,11 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Ends a member, whatever the reason. Group's thread, or the watchdog in its place. */
+/**
+ * Shuts a member down, whatever the reason: it decides what happens to the member's state, notifies the other members,
+ * and closes all components in order. Runs on the group's thread, or on the watchdog's thread if the group's thread
+ * hangs.
+ */
 final class Ending {
     private static final Logger LOG = LoggerFactory.getLogger(Ending.class);
 
@@ -40,7 +44,7 @@ final class Ending {
     }
 
     /**
-     * Ends this member: answers open requests, closes everything, and leaves it to the group to start the next
+     * Ends this member: completes pending requests, closes all components, and leaves it to the group to start the next
      * incarnation.
      */
     void finish(End asked, String because) {
@@ -58,10 +62,11 @@ final class Ending {
         boolean restoring = parts.joiner.isRestoring();
         List<String> addresses = new ArrayList<>(parts.peers.addresses());
         addresses.addAll(end == End.MOVED ? parts.search.addresses() : List.of());
-        // They are left over if there was no memory for an earlier attempt.
+        // Steps may be left over from an earlier attempt that ran out of memory.
         closingSteps.clear();
         settleState(end);
-        // On another thread, it can't be sure: the group's thread may enter a view at this moment.
+        // This is only announced on the group's thread. On another thread it might be wrong, because the group's thread
+        // may be entering a view at this moment.
         if (context.isJoining()
                 && !parts.recovery.hasLog()
                 && context.executor().isCurrent()) {
@@ -87,13 +92,17 @@ final class Ending {
                 parts.transportUpdate::close,
                 () -> parts.crashReports.close(hasLeft, owner.request() == MemberEnd.Request.SUSPEND),
                 parts.paths::close,
-                // The machines of the next incarnation are created when nothing works on these any more.
+                // The last step waits for a running restore, so that the next incarnation's state machines are created
+                // only when nothing uses the current ones.
                 restoring ? () -> context.executors().transfer().execute(last) : last);
         context.enter(Phase.ENDED);
         runClosingSteps();
     }
 
-    /** Neither an exception nor a hang in one step keeps the others from running. */
+    /**
+     * Runs the remaining closing steps. An exception in one step does not keep the other steps from running, and after
+     * a hang, the watchdog continues with the next step.
+     */
     private void runClosingSteps() {
         while (!closingSteps.isEmpty()) {
             try {
@@ -112,14 +121,15 @@ final class Ending {
                     context.self(),
                     cause);
         } catch (OutOfMemoryError again) {
-            // The remaining steps matter more.
+            // The log message is dropped, because the remaining closing steps matter more.
         }
     }
 
-    /** Does with the state what {@link MemberEnd#fate} says. */
+    /** Retains, rescues or drops the member's state, as {@link MemberEnd#fate} decides. */
     private void settleState(End end) {
         if (parts.applier.isApplying() && state.machines().missingModel().isPresent() && retained.isResumed()) {
-            // The machines have taken it over, and have stopped in the middle of a block.
+            // The retained copy is useless, because the state machines have taken it over and have stopped in the
+            // middle of a block.
             retained.discard();
         }
         boolean isMember = context.isServing();
@@ -158,7 +168,8 @@ final class Ending {
             closingSteps.add(() -> owner.rescue().saveFailed(state));
         }
         if (end == End.DIVERGED) {
-            // The other side may fail before this node has its state.
+            // The retained state is kept, because the other side may fail before this node has received that side's
+            // state.
             context.counters().add(Count.DIVERGENCES);
             retained.requireFullTransfer();
         } else {
@@ -166,7 +177,10 @@ final class Ending {
         }
     }
 
-    /** The last step: the group may start the next incarnation from then on. */
+    /**
+     * Stops the state machines, and notifies the group. This is the last step, after which the group may start the next
+     * incarnation.
+     */
     private void stopModels(End end, String why, List<String> addresses, long now) {
         try {
             owner.models().setMissingModel(end == End.FAILED ? state.machines().missingModel() : Optional.empty());
@@ -181,15 +195,16 @@ final class Ending {
     }
 
     /**
-     * Announces to the others that this member ends, unless they know already, and remembers who they are. Returns true
-     * if this member has left the group, and nobody waits for it.
+     * Announces to the other members that this member ends, unless they know already, and records their names. Returns
+     * true if this member has left the group cleanly, so that no member waits for it.
      */
     private boolean announceEnd(End end, String why) {
         if (end == End.FAILED || end == End.PROTOCOL_FAILED) {
             parts.statistics.announceFailure(why);
         }
         boolean agreed = state.excluded().isPresent() || state.isAlone();
-        // An exclusion after the end of this member's epoch has not changed the view.
+        // An exclusion after the end of this member's epoch has not changed the view, so the other members still need
+        // the report.
         boolean isKnown = agreed && parts.peers.members().stream().noneMatch(peer -> peer.epoch() > state.epoch());
         parts.crashReports.announceEnd(isKnown, isKnown && end == End.LEFT && !state.isAlone());
         if (end == End.LEFT && agreed) {
@@ -208,17 +223,21 @@ final class Ending {
                     Optional.of(new ProtocolFailure(factory.type(), message, parts.recovery.hasProtocolFailed()));
             context.counters().add(Count.PROTOCOL_FAILURES);
             LOG.error("CONSORT-H119 group={} member={} {}: {}", context.name(), context.self(), message, why);
-            // In case that somebody catches the exception.
+            // Also ends the member through a task, in case some caller catches the exception.
             context.execute(() -> finish(End.FAILED, why));
         }
     }
 
-    /** A protocol's bug may affect all members at once, so the state has to outlive the member. */
+    /**
+     * Returns the precise cause for a member that has failed. A protocol failure is distinguished, because a protocol's
+     * bug may affect all members at once, so the state has to outlive the member.
+     */
     private End failed() {
         if (parts.joiner.receiver().isPresent()
                 && parts.applier.isApplying()
                 && state.machines().missingModel().isPresent()) {
-            // The group has added a model during the transfer, and refuses this node until it has that too.
+            // The group has added a model during the state transfer. It refuses this node until that model is installed
+            // here too.
             return End.MUST_REJOIN;
         }
         return protocolFailure.isPresent() && !parts.applier.isApplying() ? End.PROTOCOL_FAILED : End.FAILED;
@@ -231,7 +250,10 @@ final class Ending {
         return context.isEjected() ? End.EJECTED : End.EXCLUDED;
     }
 
-    /** Ends this member in place of its thread, or completes the end in which that thread hangs. Watchdog. */
+    /**
+     * Ends this member on behalf of its hung thread, or completes the shutdown in which that thread hangs. Called by
+     * the watchdog.
+     */
     void threadLost(String why) {
         context.guard().close();
         finish(protocolFailure.isPresent() || parts.applier.isApplying() ? End.FAILED : End.MUST_REJOIN, why);

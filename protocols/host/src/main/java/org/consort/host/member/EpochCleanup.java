@@ -11,7 +11,10 @@ import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 
-/** Releases what past epochs have left behind, once no member needs it any more. Group's thread. */
+/**
+ * Releases the protocol instances, network paths and log files of past epochs, once no member needs them any more. Runs
+ * on the group's thread.
+ */
 final class EpochCleanup implements MembershipListener {
 
     private final MemberContext context;
@@ -36,7 +39,7 @@ final class EpochCleanup implements MembershipListener {
         this.protocolUpdate = protocolUpdate;
     }
 
-    /** A heartbeat has arrived. */
+    /** Records the epoch that a peer reports in its heartbeat, and cleans up if that epoch is new. */
     void onHeartbeat(Peer from, Heartbeat heartbeat) {
         if (heartbeat.copy().epoch() > from.epoch()) {
             from.reachedEpoch(heartbeat.copy().epoch());
@@ -44,7 +47,10 @@ final class EpochCleanup implements MembershipListener {
         }
     }
 
-    /** Called at every tick, and when a member reports that it has begun another epoch. */
+    /**
+     * Cleans up if all members have reached the current epoch. Called at every tick, and when a member reports that it
+     * has begun a new epoch.
+     */
     void tick() {
         boolean none = epochs.retired() == 0 && !paths.isLeaving() && !storage.hasOlder();
         boolean awaited = storage.isAwaited();
@@ -58,8 +64,8 @@ final class EpochCleanup implements MembershipListener {
         }
         epochs.closeRetired();
         if (awaited) {
-            // The old version of the protocol is released. What it wrote stays until the next version's log has begun
-            // on disk.
+            // The old version of the protocol is released. Its log files are kept until the next version's log has
+            // begun on disk.
             storage.closeOlder();
             protocolUpdate.tick(context.now());
             return;
@@ -70,8 +76,8 @@ final class EpochCleanup implements MembershipListener {
     }
 
     /**
-     * After a forced change, machines of past epochs no longer answer, since other members could rely on their answers
-     * to continue. Their files stay for a restart until the current epoch is on disk.
+     * After a forced change, closes the protocol instances of past epochs at once, because other members could rely on
+     * their answers to continue. Their files are kept for a restart until the current epoch is on disk.
      */
     @Override
     public void epochBegan(View view, Cause cause) {

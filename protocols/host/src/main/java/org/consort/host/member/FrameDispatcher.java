@@ -22,12 +22,12 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 
 /**
- * Passes each frame that arrives to the protocol of its epoch, or to the part that handles its {@link FrameKind}.
- * Group's thread.
+ * Routes each incoming frame to the protocol instance of its epoch, or to the component that handles its
+ * {@link FrameKind} in the member's current phase. Runs on the group's thread.
  */
 final class FrameDispatcher {
 
-    /** One of the host's own frames. It is borrowed. */
+    /** A received host frame. Its body and slab are only borrowed for the call to the handler. */
     record Received(MemberId from, NetworkPath path, ByteReader body, Slab slab, long nowNanos) {}
 
     /** Handles the frames of a node that this member is connected to. */
@@ -58,12 +58,15 @@ final class FrameDispatcher {
         this.joiner = joiner;
     }
 
-    /** Where to register the handlers for these phases. A frame that only other phases handle is ignored. */
+    /**
+     * Returns the object with which handlers are registered for the given phases. A frame is ignored in a phase that
+     * has no handler for its kind.
+     */
     Routes in(Phase... phases) {
         return new Routes(List.of(phases));
     }
 
-    /** The handlers of some phases. */
+    /** Registers frame handlers for a set of phases. */
     final class Routes {
         private final List<Phase> phases;
 
@@ -71,13 +74,16 @@ final class FrameDispatcher {
             this.phases = phases;
         }
 
-        /** Frames of this kind are accepted from any node. */
+        /** Registers a handler that accepts frames of the given kind from any node. */
         void fromAnyNode(int kind, Consumer<Received> handler) {
             phases.forEach(phase -> handlers.computeIfAbsent(kind, same -> new EnumMap<>(Phase.class))
                     .put(phase, handler));
         }
 
-        /** Frames of this kind are accepted from peers only, and are otherwise ignored. */
+        /**
+         * Registers a handler that accepts frames of the given kind only from known peers. Frames from other nodes are
+         * ignored.
+         */
         void fromPeer(int kind, PeerHandler handler) {
             fromAnyNode(kind, frame -> {
                 Peer peer = peers.find(frame.from());
@@ -89,9 +95,9 @@ final class FrameDispatcher {
     }
 
     /**
-     * Handles a whole frame.
+     * Dispatches a complete frame, including its header.
      *
-     * @throws MalformedException if it is invalid
+     * @throws MalformedException if the frame is invalid
      */
     void dispatch(MemberId from, NetworkPath path, Slab slab, int offset, int length) {
         Peer peer = peers.find(from);
@@ -138,8 +144,9 @@ final class FrameDispatcher {
     }
 
     /**
-     * Like a joiner, a node that has restarted applies the log no faster than its callbacks run. Unlike a member, it
-     * can't slow down the writes for its snapshot.
+     * Returns true if a durable group's protocol accepts a frame from the given node now. A restarted node that is not
+     * a member yet drops frames while its callbacks lag behind, like a joiner. It also drops them while its log is too
+     * long, because unlike a member, it can't throttle the writes for its snapshot.
      */
     private boolean isHeard(MemberId from) {
         Peer peer = peers.find(from);

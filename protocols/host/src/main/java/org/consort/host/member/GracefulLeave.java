@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leaves the group gracefully: accepts no more submissions, waits a while for those that were accepted, then asks for a
- * view without this member.
+ * Leaves the group gracefully. It stops accepting submissions, waits for a limited time until the accepted submissions
+ * have their outcomes, and then asks the protocol for a view without this member.
  */
 final class GracefulLeave {
 
@@ -65,7 +65,8 @@ final class GracefulLeave {
                 }
                 context.finish(End.LEFT, "left as the last member");
             } else {
-                // The protocol may collect the others' answers here until the view changes.
+                // Tallies are still accepted, because the protocol may collect the other members' answers at this
+                // member until the view changes.
                 submissions.acceptTallies();
                 state.protocol().leave(nowNanos);
             }

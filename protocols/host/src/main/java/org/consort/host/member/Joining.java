@@ -17,13 +17,13 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * The roles of a member before its first view. All of them collect what they learn of other nodes, for the next round
- * of the search.
+ * The base class of the roles that a member has before its first view. All of them record what heartbeats reveal about
+ * other nodes, for the next round of the search.
  */
 abstract sealed class Joining implements Role {
     final Parts parts;
 
-    /** @param routes of the phases in which the member has this role */
+    /** @param routes the frame routes of the phases in which the member has this role */
     private Joining(Parts parts, FrameDispatcher.Routes routes) {
         this.parts = parts;
         routes.fromPeer(FrameKind.HEARTBEAT, (from, in, now) -> {
@@ -39,7 +39,7 @@ abstract sealed class Joining implements Role {
 
     @Override
     public void tick(long nowNanos) {
-        // A node with a log serves those whose logs are too old.
+        // Even before it is a member, a node with a log sends snapshots to nodes whose logs are too old.
         parts.sponsor.tick(nowNanos);
         proceed(nowNanos);
     }
@@ -70,7 +70,7 @@ abstract sealed class Joining implements Role {
         parts.context.finish(End.LEFT, "left before joining");
     }
 
-    /** Waits for other threads to read the node's files. */
+    /** The role of a member that waits while other threads read the node's files. */
     static final class Reading extends Joining {
         Reading(Parts parts, FrameDispatcher frames) {
             super(parts, frames.in(Phase.READING));
@@ -80,7 +80,7 @@ abstract sealed class Joining implements Role {
         void proceed(long nowNanos) {}
     }
 
-    /** Asks the seeds for the group. */
+    /** The role of a member that searches for the group at its seeds. */
     static sealed class Searching extends Joining {
         Searching(Parts parts, FrameDispatcher frames) {
             this(parts, frames.in(Phase.SEARCHING));
@@ -100,8 +100,8 @@ abstract sealed class Joining implements Role {
     }
 
     /**
-     * Follows the log with its own protocol. It searches too, because the group may have moved, or no longer be
-     * durable.
+     * The role of a member that follows the log with the protocol that it has resumed from disk. It also searches for
+     * the group, because the group may have moved, or may no longer be durable.
      */
     static final class Recovering extends Searching {
         Recovering(Parts parts, FrameDispatcher frames) {
@@ -122,7 +122,7 @@ abstract sealed class Joining implements Role {
         }
     }
 
-    /** Receives the state from one other node. */
+    /** The role of a member that receives the group's state from another node. */
     static final class Receiving extends Joining {
         Receiving(Parts parts, FrameDispatcher frames) {
             this(parts, frames.in(Phase.RECEIVING, Phase.REPLACING));

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies what a channel reports about its links to the {@link Peers}, and notifies the parts that wait for a link.
- * Group's thread.
+ * Applies a channel's link events to the {@link Peers}, and notifies the components that are waiting for a link. Runs
+ * on the group's thread.
  */
 final class LinkEvents {
     private static final Logger LOG = LoggerFactory.getLogger(LinkEvents.class);
@@ -47,7 +47,7 @@ final class LinkEvents {
         this.role = role;
     }
 
-    /** The link to a node is up. */
+    /** Called when the outgoing link to a node has come up. */
     void linkUp(MemberId peer, NetworkPath on) {
         Peer known = peers.find(peer);
         if (!on.outgoing(peer, true)) {
@@ -64,13 +64,13 @@ final class LinkEvents {
         role.get().linkUp(known, context.now());
     }
 
-    /** The link from a node is up. */
+    /** Called when the incoming link from a node has come up. */
     void inboundUp(MemberId peer, NetworkPath on) {
         peers.inbound(peer, on, true);
         role.get().inboundUp(context.now());
     }
 
-    /** The link to a node has room again. */
+    /** Sends the queued host frames when the link to a node has room again. */
     void writable(MemberId peer, NetworkPath on) {
         Peer known = peers.find(peer);
         if (known != null && known.path() == on) {
@@ -78,7 +78,10 @@ final class LinkEvents {
         }
     }
 
-    /** The channel has evidence of a crash. Returns true if that is new, and has to be passed to {@link #crashed}. */
+    /**
+     * Records a channel's evidence of a crash. Returns true if the evidence is new and relevant, so that it has to be
+     * passed to {@link #crashed}.
+     */
     boolean isNewCrash(MemberId peer, NetworkPath on, CrashEvidence evidence) {
         Peer known = context.hasEnded() ? null : peers.find(peer);
         if (known == null || !known.isAway()) {
@@ -97,13 +100,13 @@ final class LinkEvents {
         return !known.hasCrashed();
     }
 
-    /** The link to a node has broken. */
+    /** Called when the outgoing link to a node has broken. */
     void linkDown(MemberId peer, NetworkPath on) {
         on.outgoing(peer, false);
         lost(peer, on, Peer::linkDown);
     }
 
-    /** The link from a node has broken. */
+    /** Called when the incoming link from a node has broken. */
     void inboundDown(MemberId peer, NetworkPath on) {
         context.markActive();
         peers.inbound(peer, on, false);

@@ -34,19 +34,19 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * This node's member of a group: one incarnation, from the opening of its channel to its end. It looks for the group,
- * is a member once, and ends.
+ * One incarnation of this node's member of a group, from the opening of its channel to its end. It searches for the
+ * group, becomes a member at most once, and ends. To rejoin, the group creates a new instance.
  *
- * <p>It consists of {@link Parts}. Its {@link Role} and its {@link CommonWork} say in which order they receive events,
- * frames and time, and {@link Ending} closes them.
+ * <p>The member's components are held in {@link Parts}. Its current {@link Role} and its {@link CommonWork} define the
+ * order in which they receive events, frames and ticks, and {@link Ending} closes them.
  *
- * <p>Everything runs on the group's thread, unless a method says otherwise.
+ * <p>Everything runs on the group's thread, unless a method is documented otherwise.
  */
 public final class LocalMember {
 
-    /** The group that outlives its members. */
+    /** The group that owns this member, and outlives its incarnations. */
     public interface Owner extends MemberOwner {
-        /** A member was created, and is about to start. */
+        /** Called when a member has been created, and is about to start. */
         void memberCreated(LocalMember member);
     }
 
@@ -61,7 +61,7 @@ public final class LocalMember {
     private final LiveBackup backups = new LiveBackup();
     private final Map<Phase, Role> roles = new EnumMap<>(Phase.class);
 
-    /** @param learned addresses at which earlier incarnations have met the group */
+    /** @param learned the addresses at which earlier incarnations have found the group */
     LocalMember(GroupContext groupContext, Owner owner, NetworkPath path, Collection<String> learned) {
         this.owner = owner;
         parts = new Parts(groupContext, owner, path, learned, new Upcalls(this));
@@ -84,14 +84,14 @@ public final class LocalMember {
         parts.models.start();
     }
 
-    /** What this member does in its present phase. */
+    /** Returns the role that handles events in this member's current phase. */
     Role role() {
         return Objects.requireNonNull(roles.get(context.phase()));
     }
 
-    // ---- what channels report
+    // ---- events from channels
 
-    /** The first channel is open: reads what is on disk, and begins to look for the group. */
+    /** Starts the member once its first channel is open: reads its files from disk, and then searches for the group. */
     void start() {
         context.status().started(context.executor(), parts.models::conditions);
         owner.memberCreated(this);
@@ -101,24 +101,24 @@ public final class LocalMember {
         dutyCycle.end();
     }
 
-    /** The handler of a further channel. */
+    /** Creates the handler for an additional channel of this member. */
     ChannelHandler handler(TransportAddress own) {
         return new MemberChannelHandler(this, owner, own);
     }
 
-    /** A further channel is open. */
+    /** Registers an additional channel that has opened. */
     void opened(NetworkPath path) {
         parts.paths.opened(path);
     }
 
-    /** The crash reporter of a dead member's process has sent this. */
+    /** Handles a crash report that a dead member's crash reporter has sent. */
     void crashReported(MemberId peer, byte[] content) {
         parts.crashReports.reported(peer, content, context.now());
     }
 
-    // ---- what the group asks for
+    // ---- calls from the group
 
-    /** Any thread. */
+    /** Returns this member's context. May be called from any thread. */
     public MemberContext context() {
         return context;
     }
@@ -127,27 +127,30 @@ public final class LocalMember {
         return parts.state;
     }
 
-    /** Where the application submits its messages. Any thread. */
+    /** Returns the queue to which the application submits its messages. May be called from any thread. */
     public SubmissionQueue submissions() {
         return parts.submissions;
     }
 
-    /** Any thread. */
+    /** Returns this member's direct messages. May be called from any thread. */
     public DirectMessages direct() {
         return parts.direct;
     }
 
-    /** Any thread. */
+    /** Requests a read point for a linearizable read. May be called from any thread. */
     public CompletableFuture<Outcome<Receipt>> readPoint() {
         return parts.reads.point();
     }
 
-    /** Any thread. */
+    /**
+     * Returns the time since the latest successful read point was requested, or empty if there was none. May be called
+     * from any thread.
+     */
     public Optional<Duration> sinceConfirmed() {
         return parts.reads.sinceConfirmed();
     }
 
-    /** Any thread. */
+    /** Writes a backup of the group's state to the stream. May be called from any thread. */
     public CompletableFuture<Receipt> backup(OutputStream out, LiveBackup.Content content) {
         return backups.take(context, parts.state, parts.reads, out, content);
     }
@@ -176,7 +179,7 @@ public final class LocalMember {
         role().leave();
     }
 
-    /** The parts that update bundles. Any thread. */
+    /** Returns the components that carry out bundle updates. May be called from any thread. */
     public BundleUpdates.Running updates() {
         return new BundleUpdates.Running(
                 context,
@@ -187,34 +190,37 @@ public final class LocalMember {
                 parts.transportUpdate);
     }
 
-    /** For tests. */
+    /** Exposes this component for tests. */
     RemainingCopies remainingCopies() {
         return parts.remainingCopies;
     }
 
-    /** Any thread. */
+    /**
+     * Returns true if, as of the latest statistics, the group's state is only in memory and no other reachable member
+     * has it. May be called from any thread.
+     */
     public boolean hasLastCopy() {
         return parts.statistics.hasLastCopy();
     }
 
-    /** See {@link org.consort.GroupSpi#hasCrashed}. Any thread. */
+    /** See {@link org.consort.GroupSpi#hasCrashed}. May be called from any thread. */
     public boolean hasCrashed(String formerMember) {
         return parts.statistics.hasCrashed(formerMember);
     }
 
-    /** Any thread. */
+    /** Returns the time since the group's thread last ran its periodic work. May be called from any thread. */
     public Duration threadSilence() {
         return Duration.ofNanos(context.now() - dutyCycle.tickedNanos());
     }
 
-    /** The stack of the group's thread. Any thread. */
+    /** Returns the stack trace of the group's thread. May be called from any thread. */
     public StackTraceElement[] threadStack() {
         return dutyCycle.thread().getStackTrace();
     }
 
     /**
-     * Gives up the group's thread, which is fenced in this protocol. The transport then calls {@link #threadLost}.
-     * Watchdog.
+     * Abandons the group's thread, which hangs in the given protocol and is fenced there. The transport then calls
+     * {@link #threadLost}. Called by the watchdog.
      */
     public void abandonThread(ProtocolFactory hung) {
         ending.protocolFailed(hung, "it does not return");
@@ -226,7 +232,7 @@ public final class LocalMember {
         ending.threadLost(why);
     }
 
-    /** Adds this member's statistics, by name. Any thread. */
+    /** Adds this member's statistics, by name. May be called from any thread. */
     public void describe(Statistics.Builder into) {
         into.put("inbox.bytes", parts.submissions.usedBytes());
         into.put("inbox.entries", parts.submissions.waitingEntries());

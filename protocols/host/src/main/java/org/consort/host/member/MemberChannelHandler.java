@@ -37,7 +37,7 @@ public final class MemberChannelHandler implements ChannelHandler {
     private @Nullable LocalMember local;
     private @Nullable NetworkPath path;
 
-    /** Starts a member when the channel is open. */
+    /** Creates the handler for a member's first channel. It creates and starts the member when the channel is open. */
     public MemberChannelHandler(
             GroupContext groupContext, LocalMember.Owner owner, TransportAddress own, Collection<String> learned) {
         this.groupContext = groupContext;
@@ -47,7 +47,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         this.learned = learned;
     }
 
-    /** Adds a network path to a member when the channel is open. */
+    /** Creates the handler for an additional channel. It adds a network path to the member when the channel is open. */
     MemberChannelHandler(LocalMember local, LocalMember.Owner owner, TransportAddress own) {
         this(local.context().group(), owner, own, List.of());
         this.local = local;
@@ -189,7 +189,7 @@ public final class MemberChannelHandler implements ChannelHandler {
         }
     }
 
-    /** An event for a member. */
+    /** A channel event that is to be applied to a member. */
     private interface Event {
         void to(LocalMember local);
     }

@@ -17,13 +17,18 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 
 /**
- * Knows which members have their logs on disk. A voter is missing until its heartbeats say so, because it neither votes
- * nor commits before that. After a stack change, the new epoch takes a sync to reach the disk. So a log that has been
- * on disk may be unwritten for one suspicion timeout before its voter is missing again. Group's thread.
+ * Tracks which members of a durable group have their logs on disk. A voter counts as missing until its heartbeats
+ * report that its log is on disk, because it neither votes nor commits before that. After a stack change, the new epoch
+ * needs a sync to reach the disk. So a log that has been on disk may be reported as unwritten for one suspicion timeout
+ * before its voter counts as missing again. Runs on the group's thread.
  */
 final class MemberLogs implements MembershipListener {
 
-    /** @param countsUntilNanos when the member's vote stops counting */
+    /**
+     * The latest log status of one member.
+     *
+     * @param countsUntilNanos the time at which the member's vote stops counting
+     */
     private record Report(LogStatus status, long countsUntilNanos, long snapshotNanos) {}
 
     private static final Report NONE = new Report(LogStatus.UNWRITTEN, Long.MIN_VALUE, 0);
@@ -43,7 +48,10 @@ final class MemberLogs implements MembershipListener {
         this.heartbeats = heartbeats;
     }
 
-    /** The sender may enter this node's view only later, and this node may not be a member yet. */
+    /**
+     * Records the log status in a heartbeat. The sender need not be in this node's view yet, and this node need not be
+     * a member yet.
+     */
     void onHeartbeat(MemberId from, Heartbeat heartbeat, long nowNanos) {
         if (heartbeat.copy().isMember()) {
             update(from, heartbeat.log(), TimeUnit.MILLISECONDS.toNanos(heartbeat.snapshotMillis()), nowNanos);
@@ -55,7 +63,10 @@ final class MemberLogs implements MembershipListener {
         tick(context.now());
     }
 
-    /** A new member counts this one as missing until it has a heartbeat. */
+    /**
+     * Sends heartbeats at once if the view has a new member, because that member counts this member as missing until it
+     * has received a heartbeat.
+     */
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
         if (state.isDurable() && view.nextOrdinal() > before.nextOrdinal()) {
@@ -63,14 +74,17 @@ final class MemberLogs implements MembershipListener {
         }
     }
 
-    /** At every tick of a member. */
+    /**
+     * Updates this member's own log status, and sends heartbeats at once if it has changed. Called at every tick while
+     * this node is a member.
+     */
     void tick(long nowNanos) {
         if (update(context.self(), storage.status(), 0, nowNanos) && state.isDurable()) {
             heartbeats.sendNow();
         }
     }
 
-    /** Returns true if the status has changed. */
+    /** Records a member's log status, and returns true if it has changed. */
     private boolean update(MemberId member, LogStatus status, long snapshotNanos, long nowNanos) {
         Report last = reports.getOrDefault(member, NONE);
         if (status == last.status()) {
@@ -86,7 +100,7 @@ final class MemberLogs implements MembershipListener {
         return true;
     }
 
-    /** The voters that are not in the view, or whose logs are not on disk. */
+    /** Returns the voters that are not in the view, or whose logs are not on disk. */
     List<VoterId> missingVoters(long nowNanos) {
         return state.voters().ids().stream()
                 .filter(voter -> nowNanos >= reportOf(voter).countsUntilNanos())
@@ -94,7 +108,7 @@ final class MemberLogs implements MembershipListener {
     }
 
     /**
-     * Whether a majority of the voters, without this member, is in reach and keeps up with the writes.
+     * Returns true if a majority of the voters, not counting this member, is reachable and keeps up with the writes.
      *
      * @param snapshotLimitNanos a voter counts only if its last snapshot took no longer than this
      */

@@ -11,31 +11,34 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.retained.RetainedState;
 
-/** The group that outlives its members. */
+/**
+ * The group as its member sees it. The group outlives the member's incarnations, and provides everything that they
+ * share.
+ */
 public interface MemberOwner {
-    /** The group as users hold it. */
+    /** Returns the group object that users hold. */
     Group group();
 
-    /** Its models. */
+    /** Returns the group's models. */
     GroupModels models();
 
-    /** The state that an earlier incarnation may have retained. */
+    /** Returns the state that an earlier incarnation may have retained. */
     RetainedState retained();
 
-    /** Saves state that this node gives up. */
+    /** Returns the component that saves state which this node gives up to rescue files. */
     StateRescue rescue();
 
-    /** The receivers of direct messages, by subject. */
+    /** Returns the receivers of direct messages, by subject. */
     Map<String, Consumer<DirectMessage>> receivers();
 
-    /** What the user has asked for. */
+    /** Returns whether, and how, the user has requested to leave the group. */
     MemberEnd.Request request();
 
-    /** The configured seeds. */
+    /** Returns the configured seeds. */
     List<String> seeds();
 
     /**
-     * The member has ended, or could not be created.
+     * Called when the member has ended, or could not be created.
      *
      * @param learned addresses at which the next incarnation may find the group
      */

@@ -29,8 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this member knows of the others: the status that each reports, the state of the links with it, and why members
- * have left. So any one member can show the whole group. Group's thread, except for {@link #describe}.
+ * Exchanges periodic status reports with the other members, and publishes statistics about them: the status that each
+ * member reports, the state of the links with it, and why former members have left. So any single member can show the
+ * whole group. Runs on the group's thread, except for {@link #describe}.
  */
 final class MemberStatistics implements MembershipListener {
 
@@ -58,12 +59,12 @@ final class MemberStatistics implements MembershipListener {
     private long nextStatisticsNanos;
 
     /**
-     * A report that was received.
+     * A report that was received from another member.
      *
-     * @param report as it was sent
-     * @param atNanos when it arrived
-     * @param behind how many more entries this member had delivered; negative if it had delivered fewer
-     * @param roundTripNanos how long a frame and its answer take; 0 if not known yet
+     * @param report the report as it was sent
+     * @param atNanos when the report arrived
+     * @param behind how many more entries this member had delivered than the sender; negative if it had delivered fewer
+     * @param roundTripNanos the round-trip time to the sender; 0 if it is not known yet
      */
     private record ReceivedReport(MemberReport report, long atNanos, long behind, long roundTripNanos) {}
 
@@ -116,7 +117,7 @@ final class MemberStatistics implements MembershipListener {
         }
     }
 
-    /** Sends this member's report to the others. */
+    /** Sends this member's report to the other members. */
     private void sendReport(Statistics ofProtocol, long nowNanos) {
         if (!context.isServing()) {
             return;
@@ -147,7 +148,7 @@ final class MemberStatistics implements MembershipListener {
                 context.memory().own());
     }
 
-    /** Another member has sent its report. */
+    /** Handles another member's report, and updates the response timeout and the memory capacity for that member. */
     void onReport(Peer from, MemberReport report, long nowNanos) {
         long roundTrip = report.echo() == 0 ? 0 : Math.max(0, nowNanos - report.echo());
         response.reported(from, report.responseNanos(), roundTrip);
@@ -157,7 +158,7 @@ final class MemberStatistics implements MembershipListener {
         heard.put(from.id, new ReceivedReport(report, nowNanos, state.lastIndex() - report.index(), roundTrip));
     }
 
-    /** This member has failed. Without the reason, the others would only see a crash. */
+    /** Sends the other members the reason why this member has failed. They would otherwise only see a crash. */
     void announceFailure(String why) {
         ByteWriter body = new ByteWriter().putText(oneLine(why));
         for (Peer peer : peers.members()) {
@@ -167,7 +168,7 @@ final class MemberStatistics implements MembershipListener {
         }
     }
 
-    /** Another member has sent the reason of its failure. */
+    /** Logs the reason that another member has sent for its failure. */
     void onFailureReport(Peer from, String why) {
         if (from.isMember() || from.wasMember()) {
             LOG.warn("CONSORT-H111 group={} member={} has failed: {}", context.name(), from.id, oneLine(why));
@@ -189,15 +190,16 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /**
-     * Publishes what is known now. Also called when a view is installed, so that a listener can find out why a member
-     * has left.
+     * Publishes the current statistics. It is also called when a view is installed, so that a listener can find out why
+     * a member has left.
      */
     private void publish() {
         context.memory().follow(state.view(), state.voters().ids());
         heard.keySet().removeIf(id -> !state.view().contains(id));
         for (Peer peer : peers.all()) {
             if (peer.wasMember() && !peer.isMember()) {
-                // A silent member that rejoins looks dead too, since a later incarnation answers.
+                // A later DIED does not replace the first reason, because a silent member that rejoins also looks dead
+                // once its next incarnation answers.
                 gone.merge(peer.id, departureReason(peer), (first, now) -> now == Departure.DIED ? first : now);
             }
         }
@@ -211,7 +213,8 @@ final class MemberStatistics implements MembershipListener {
             all.put(name(id, "left"), why.name().toLowerCase(Locale.ROOT));
         });
         departuresByName = departures;
-        // A member that is ahead of this one shows that this one is behind.
+        // Lags are measured from the most advanced member, so this member is itself behind if another member is ahead
+        // of it.
         long ahead =
                 heard.values().stream().mapToLong(each -> -each.behind()).max().orElse(0);
         ahead = Math.max(0, ahead);
@@ -225,7 +228,8 @@ final class MemberStatistics implements MembershipListener {
     }
 
     /**
-     * A member that leaves gracefully says goodbye on its links, so that its closed port is not evidence of a crash.
+     * Returns the reason why a peer has left the view. A member that leaves gracefully closes its links in an orderly
+     * way, so that its closed port is not taken as evidence of a crash.
      */
     private static Departure departureReason(Peer peer) {
         if (peer.isEjected()) {
@@ -264,17 +268,23 @@ final class MemberStatistics implements MembershipListener {
         return "member." + id.name() + "." + what;
     }
 
-    /** Any thread. */
+    /** Adds the latest published statistics. May be called from any thread. */
     void describe(Statistics.Builder into) {
         into.putAll(published);
     }
 
-    /** Whether the last member of this name that has left the view was proven dead. Any thread. */
+    /**
+     * Returns true if the last member with the given name that has left the view was proven dead. May be called from
+     * any thread.
+     */
     boolean hasCrashed(String name) {
         return departuresByName.get(name) == Departure.DIED;
     }
 
-    /** Any thread. */
+    /**
+     * Returns true if, as of the latest statistics, the group's state is only in memory and no other reachable member
+     * has it. May be called from any thread.
+     */
     boolean hasLastCopy() {
         return hasLastCopy;
     }

@@ -53,9 +53,9 @@ import org.consort.host.kernel.submission.SubmissionQueue;
 import org.consort.host.retained.RetainedState;
 
 /**
- * The parts that a member needs in more than one {@link Role}, created from the bottom up. A part calls only parts that
- * were created before it. The few calls in the other direction are at the end of this file, and in {@link Calls}. Only
- * the classes that run the member see all of them.
+ * Creates and wires the components (parts) that a member needs in more than one {@link Role}, from the bottom up. A
+ * part calls only parts that were created before it. The few calls in the other direction are at the end of this file,
+ * and in {@link Calls}. Only the classes that run the member have access to all parts.
  */
 final class Parts {
 
@@ -113,7 +113,7 @@ final class Parts {
     final MemberLogs logs;
     final StatusReporter reporter;
 
-    /** @param learned addresses at which earlier incarnations have met the group */
+    /** @param learned the addresses at which earlier incarnations have found the group */
     Parts(GroupContext groupContext, MemberOwner owner, NetworkPath path, Collection<String> learned, Calls upcalls) {
         retained = owner.retained();
         HostSettings.Timing timing = groupContext.settings().timing();
@@ -203,8 +203,8 @@ final class Parts {
     }
 
     /**
-     * The order matters. Users learn of a change from the reporter, when everything that they may use next is ready for
-     * it.
+     * Subscribes the parts to membership changes. The order matters: the reporter notifies users of a change, so it
+     * comes after every part that they may use in response.
      */
     private void subscribe() {
         membership.subscribe(recovery, retention);
@@ -230,7 +230,9 @@ final class Parts {
         return modelUpdates.updating();
     }
 
-    /** What an operator can do about a stall, to be appended to its reason; empty if there is nothing. */
+    /**
+     * Returns advice for the operator on a stall, to be appended to its reason, or an empty string if there is none.
+     */
     private String stallAdvice() {
         String denial = merge.denial();
         if (!denial.isEmpty()) {

@@ -10,37 +10,41 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * What a member does in one {@link Phase}: the parts that only it needs, its periodic work, its reaction to links and
- * to its protocol, and the frames that only it handles. A role registers those with the {@link FrameDispatcher}. What
- * is the same in all phases is in {@link CommonWork}. Group's thread.
+ * The behaviour of a member in one {@link Phase}. A role has the parts that only it needs, its periodic work, its
+ * reactions to link and protocol events, and the handlers for its own frames, which it registers with the
+ * {@link FrameDispatcher}. The work that is the same in all phases is in {@link CommonWork}. Runs on the group's
+ * thread.
  */
 sealed interface Role permits Joining, Serving, Role.Ended {
 
     default void tick(long nowNanos) {}
 
-    /** The link to this node is up. */
+    /** Called when the outgoing link to the given peer has come up. */
     default void linkUp(Peer to, long nowNanos) {}
 
-    /** A link from another node is up. */
+    /** Called when an incoming link from another node has come up. */
     default void inboundUp(long nowNanos) {}
 
-    /** A node was reached at an address. */
+    /** Called when a node was reached at a dialled address. */
     default void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {}
 
-    /** No node was reached at an address. */
+    /** Called when the connection attempt to an address has failed. */
     default void refused(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {}
 
-    /** Whether a block that the protocol delivers is to be applied. */
+    /** Returns true if a block that the protocol delivers is to be applied. */
     default boolean applies(Block block, long firstIndex) {
         return true;
     }
 
-    /** The protocol has installed a view. */
+    /** Called when the protocol has installed a view. */
     default void installed(View view) {}
 
-    /** The user leaves the group. */
+    /** Called when the user has requested to leave the group. */
     default void leave() {}
 
-    /** A member that has ended in the middle of its work does none of the rest. */
+    /**
+     * The role of a member that has ended. It ignores all events, so a member that ends in the middle of its work skips
+     * the rest.
+     */
     record Ended() implements Role {}
 }

@@ -17,7 +17,10 @@ import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.spi.transport.ChannelHandler;
 
-/** The role of a member in the view. */
+/**
+ * The role of a member that is in the view and serves the group. It handles heartbeats and requests from joiners and
+ * other sides of a partition, and runs the periodic work of a member.
+ */
 final class Serving implements Role {
     private final Parts parts;
     private final PartitionProbe probe;
@@ -51,7 +54,10 @@ final class Serving implements Role {
         parts.heartbeats.onHeartbeat(from, heartbeat, parts.merge::onHeartbeat, nowNanos);
     }
 
-    /** A step may end the member, so that is checked again before the steps that rely on it. */
+    /**
+     * Runs the periodic work of a member. A step may end the member, so that is checked again before the steps that
+     * need a running member.
+     */
     @Override
     public void tick(long now) {
         slowFollower.tick(now);
@@ -90,7 +96,8 @@ final class Serving implements Role {
     private void trimRecentLog(long now) {
         parts.retention.tick(now);
         if (parts.retention.takeReportDue()) {
-            // The others keep as much, and can drop it when they hear how far this member is.
+            // The other members keep the same entries in their recent logs, and can drop them once they learn this
+            // member's progress.
             parts.heartbeats.sendNow();
         }
     }

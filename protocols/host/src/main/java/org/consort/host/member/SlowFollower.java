@@ -8,9 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes this member out of a durable group if the writes outrun its snapshot, and a majority keeps up without it. As a
- * member it would have to throttle everyone. Its next incarnation waits for the snapshot, and then catches up like a
- * node that has restarted. Group's thread.
+ * Removes this member from a durable group if its disk can't write a snapshot as fast as the group writes, while a
+ * majority keeps up without it. As a member, it would have to throttle all members. Its next incarnation waits for the
+ * snapshot, and then catches up like a node that has restarted. Runs on the group's thread.
  */
 final class SlowFollower {
     private static final Logger LOG = LoggerFactory.getLogger(SlowFollower.class);
@@ -18,8 +18,9 @@ final class SlowFollower {
             "the group writes faster than this node's disk can take a snapshot, so the others continue without it";
 
     /**
-     * A follower is slow only if its snapshot takes this many times as long as the last snapshots of the others. A
-     * follower with an equal disk may just compact at another time, and the state may have doubled since.
+     * A follower counts as slow only if its snapshot takes this many times as long as the last snapshots of the other
+     * voters. The margin is needed because a follower with an equally fast disk may just compact at another time, and
+     * the state may have doubled since.
      */
     private static final int SLOWNESS_FACTOR = 4;
 
@@ -36,13 +37,17 @@ final class SlowFollower {
         this.logs = logs;
     }
 
-    /** At every tick of a member. It may end the member. */
+    /**
+     * Ends this member if it is too slow, and the group can do without it. Called at every tick while this node is a
+     * member.
+     */
     void tick(long nowNanos) {
         if (!storage.isSnapshotOutrun()) {
             dueNanos = Long.MAX_VALUE;
             return;
         }
-        // A member whose vote counts waits, because the others may be about to report that they are outrun too.
+        // A member whose vote counts waits first, because the other members may be about to report that they can't keep
+        // up either.
         long patienceNanos = storage.hasBegun() ? context.settings().timing().suspicionNanos() : 0;
         dueNanos = Math.min(dueNanos, nowNanos + patienceNanos);
         if (nowNanos >= dueNanos && isDispensable()) {

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Derives what users see, the {@link org.consort.host.kernel.context.GroupStatus}, from the changes of the membership.
- * The parts raise their {@link Conditions} themselves. Group's thread.
+ * Derives the status that users see, the {@link org.consort.host.kernel.context.GroupStatus}, from the changes of the
+ * membership, and from stalls, voters and security settings. Other components raise their {@link Conditions}
+ * themselves. Runs on the group's thread.
  */
 final class StatusReporter implements MembershipListener {
 
@@ -40,7 +41,7 @@ final class StatusReporter implements MembershipListener {
     private final Conditions.Source securityNotApplied;
     private boolean hasJoined;
 
-    /** @param advice what an operator can do about a stall, to be appended to its reason */
+    /** @param advice supplies advice for the operator on a stall, to be appended to its reason */
     StatusReporter(
             MemberContext context,
             GroupState state,
@@ -63,7 +64,8 @@ final class StatusReporter implements MembershipListener {
     @Override
     public void joined(View view) {
         context.notes().wasWith(List.of());
-        // Before the node is active, so that it never looks ready without its vote.
+        // The voters are reported before the node becomes active, so that it never looks ready while it has no vote
+        // yet.
         reportVoters();
         context.status().leader(state.protocol().leader(view));
         context.status()
@@ -73,7 +75,7 @@ final class StatusReporter implements MembershipListener {
                         state.epoch(),
                         state.protocol().statistics());
         hasJoined = true;
-        // Only the bootstrap node of a durable group uses the names in its policy.
+        // In a durable group, only the bootstrap node uses static.members, so different names cause no warning.
         String policyWarning =
                 state.isDurable() && view.policy() == context.settings().policy()
                         ? ""
@@ -85,7 +87,10 @@ final class StatusReporter implements MembershipListener {
         report();
     }
 
-    /** Called when the voters or the view have changed, and at every tick of a member. */
+    /**
+     * Updates the voters and the missing voters in the status. Called when the voters or the view have changed, and at
+     * every tick while this node is a member.
+     */
     void checkVoters() {
         if (context.status().state() == Group.State.JOINING) {
             List<VoterId> voters = state.voters().ids();
@@ -118,7 +123,10 @@ final class StatusReporter implements MembershipListener {
         voterMissing.set(warning);
     }
 
-    /** Whether this member may be about to get a vote, although neither a voter nor a setting has its name. */
+    /**
+     * Returns true if this member may be about to become a voter, although neither the voters nor a setting has its
+     * name yet.
+     */
     private boolean awaitsVote(VoterSet voters) {
         if (voters.ids().isEmpty()) {
             // A joiner does not know the voters at first.
@@ -185,9 +193,10 @@ final class StatusReporter implements MembershipListener {
         }
     }
 
-    /** Reports whether the group can continue, and why not. */
+    /** Updates the group's state to active or blocked, with the reason if it is blocked. */
     void report() {
-        // The protocol may stall as it starts, before users can get the view.
+        // Nothing is reported before the join, because the protocol may stall as it starts, before users can get the
+        // view.
         if (!hasJoined || state.isBrieflyStalled() && context.status().state() == Group.State.ACTIVE) {
             return;
         }
@@ -200,7 +209,7 @@ final class StatusReporter implements MembershipListener {
         } else if (!stopped.isEmpty()) {
             boolean isBootstrapping = state.voters().stage() == VoterSet.Stage.BOOTSTRAPPING;
             String cause = isBootstrapping ? "writes wait until all nodes in static.members have a vote" : stopped;
-            // The cause may end with the advice to force the group.
+            // The cause comes last, because it may end with the advice to force the group.
             blocked = trouble.isEmpty()
                     ? (voterMissing.isRaised() ? voterMissing.message() + "; " : "") + cause
                     : trouble;

@@ -31,15 +31,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the calls that protocols and lower parts make to the parts that handle them. Group's thread, unless an
- * interface says otherwise.
+ * Forwards the calls that protocols and low-level components make to the higher-level components of the member that
+ * handle them. This keeps the lower components independent of the higher ones. Runs on the group's thread, unless an
+ * interface is documented otherwise.
  */
 final class Upcalls implements Parts.Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Upcalls.class);
 
     private final LocalMember member;
 
-    /** Nothing may be called before the member is constructed. */
+    /**
+     * Creates the upcalls for a member that is still under construction. No method may be called before that
+     * construction is complete.
+     */
     Upcalls(LocalMember member) {
         this.member = member;
     }
@@ -121,7 +125,8 @@ final class Upcalls implements Parts.Calls {
         parts().reporter.checkVoters();
         if (!before.ids().isEmpty() && !before.ids().equals(now.ids())) {
             LOG.info("group={} voters={} previous={}", parts().context.name(), now.ids(), before.ids());
-            // If the log lost its end, it must not go back to voters that this node could outvote alone.
+            // Takes a snapshot so that, even if the end of the log is lost, a restart can't return to earlier voters
+            // that this node could outvote alone.
             parts().storage.requestSnapshot();
         }
     }
@@ -180,7 +185,8 @@ final class Upcalls implements Parts.Calls {
     @Override
     public void complain(MemberId peer, String why) {
         long nowNanos = parts().context.now();
-        // A pause of this node makes the protocol's timers expire, although no other member is at fault.
+        // Complaints are ignored after a pause of this node, which makes the protocol's timers expire although no other
+        // member is at fault.
         if (!parts().silence.isResuming(nowNanos)) {
             parts().detector.complain(peer, why, nowNanos);
         }

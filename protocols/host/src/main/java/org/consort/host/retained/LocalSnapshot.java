@@ -30,20 +30,20 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.model.Snapshot;
 
 /**
- * A group's state at one index, for a later incarnation on the same node. The state of a model that
- * {@linkplain org.consort.spi.model.StateMachine#supportsHandover supports it} stays where it is, until it is handed
- * over or {@linkplain #spool spooled}. The other models are written to spools immediately. Any thread, unless a method
- * says otherwise.
+ * A snapshot of a group's state at one index, which is kept for a later incarnation on the same node. The state of a
+ * model that {@linkplain org.consort.spi.model.StateMachine#supportsHandover supports handover} stays in memory without
+ * being copied, until it is handed over or {@linkplain #spool spooled}. The other models are written to spools
+ * immediately. May be used from any thread, unless a method is documented otherwise.
  */
 public final class LocalSnapshot {
 
-    /** Learns that a model's state can't be written. Nobody can continue from the snapshot then. */
+    /** Is notified if a model's state can't be written. The node can't continue from the snapshot then. */
     public interface FailureListener {
         /** Called on the thread that has tried to write the model. */
         void onFailure(LocalSnapshot copy, String model, Throwable cause);
     }
 
-    /** How much of all spools stays in memory. */
+    /** How many bytes of all spools together stay in memory. */
     private static final long MEMORY_BYTES = 1 << 23;
 
     private static final int BUFFER_BYTES = 1 << 16;
@@ -55,16 +55,19 @@ public final class LocalSnapshot {
     private final FailureListener failed;
     private final List<String> names = new ArrayList<>();
 
-    /** The snapshots that can be handed over. Guarded by this object. */
+    /** The snapshots of the models that can be handed over without copying, by model name. Guarded by this object. */
     private final Map<String, Snapshot> live = new LinkedHashMap<>();
 
-    /** The models that have written all of their state. */
+    /** The spools of the models that have written all of their state, by model name. */
     private final Map<String, Spool> spools = new ConcurrentHashMap<>();
 
-    /** One for each model that is being spooled, or has been. Guarded by this object. */
+    /** A future for each model that is being spooled, or has been spooled. Guarded by this object. */
     private final List<CompletableFuture<Void>> writes = new ArrayList<>();
 
-    /** The models whose bundles were missing. Their spools lack what these have buffered. Guarded by this object. */
+    /**
+     * The stand-ins of the models whose bundles were missing. The spools of these models lack the events that the
+     * stand-ins have buffered. Guarded by this object.
+     */
     private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
 
     private long memoryBytesEach;
@@ -75,7 +78,8 @@ public final class LocalSnapshot {
      * Creates a snapshot without models; {@link #take} has to follow.
      *
      * @param transfer the transfer executor
-     * @param fallbackBytes how much of a model stays in memory if the disk fails, since this may be the only copy
+     * @param fallbackBytes how many bytes of a model's state stay in memory if the disk fails, because this may be the
+     *     only copy
      */
     public LocalSnapshot(
             GroupSnapshot.Head head,
@@ -90,7 +94,7 @@ public final class LocalSnapshot {
         this.failed = failed;
     }
 
-    /** Takes the models' states as they are now. Group's thread. */
+    /** Takes a snapshot of each model's current state. Must be called on the group's thread. */
     public synchronized void take(StateMachineLookup models) {
         for (StateMachineLookup.Model model : register(models)) {
             Snapshot snapshot = snapshotOf(model);
@@ -103,14 +107,16 @@ public final class LocalSnapshot {
     }
 
     /**
-     * Like {@link #take} and {@link #spool}, but no model waits for another one. Group's thread.
+     * Like {@link #take} followed by {@link #spool}, but each model is written on its own thread, so that no model
+     * waits for another. Must be called on the group's thread.
      *
-     * @param threads creates a thread for a model's name
+     * @param threads creates the executor for the model with the given name
      */
     public synchronized void takeInParallel(StateMachineLookup models, Function<String, TaskExecutor> threads) {
         for (StateMachineLookup.Model model : register(models)) {
             if (model.machine() instanceof ModelStandIn) {
-                // Its state is written and discarded on the transfer executor.
+                // A stand-in's saved state is written and discarded on the transfer executor, so it must be read there
+                // too.
                 spool(model.name(), snapshotOf(model), transfer);
             } else {
                 try (TaskExecutor thread = threads.apply(model.name())) {
@@ -120,7 +126,7 @@ public final class LocalSnapshot {
         }
     }
 
-    /** Notes which models belong to the state, and returns those that have started. */
+    /** Records which models belong to the state, and returns those that have started. */
     private List<StateMachineLookup.Model> register(StateMachineLookup models) {
         List<StateMachineLookup.Model> started = new ArrayList<>();
         for (StateMachineLookup.Model model : models.enabled(VersionLevels.of(head))) {
@@ -147,7 +153,10 @@ public final class LocalSnapshot {
         }
     }
 
-    /** Of a model that can't take a snapshot. It fails like one that can't be written, and the others are kept. */
+    /**
+     * The placeholder for a model that has failed to take a snapshot. Writing it fails, like any snapshot that can't be
+     * written, so that the other models are still kept.
+     */
     private record Refused(Throwable cause) implements Snapshot {
         @Override
         public void writeTo(OutputStream out) throws IOException {
@@ -156,8 +165,8 @@ public final class LocalSnapshot {
     }
 
     /**
-     * Completes {@link #restore} for the models whose bundles were missing. Returns the reason if that fails. Group's
-     * thread.
+     * Completes {@link #restore} by replaying the buffered events to the models whose bundles were missing. Returns the
+     * reason if that fails. Must be called on the group's thread.
      */
     public synchronized Optional<String> replayBuffered(StateMachineLookup models) {
         for (StateMachineLookup.Model model : models.all()) {
@@ -173,7 +182,10 @@ public final class LocalSnapshot {
         return Optional.empty();
     }
 
-    /** The models that a result of {@link #spooled} lacks, or has only from before their bundles went missing. */
+    /**
+     * Returns the models that are absent from the given result of {@link #spooled}, or whose state in it predates the
+     * loss of their bundles.
+     */
     public synchronized List<String> incompleteModels(Map<String, Spool> spooled) {
         return Stream.concat(standIns.keySet().stream(), names.stream().filter(name -> !spooled.containsKey(name)))
                 .distinct()
@@ -185,8 +197,8 @@ public final class LocalSnapshot {
     }
 
     /**
-     * Writes all models to spools, before any later task of the transfer executor. From then on, it uses no object of a
-     * model.
+     * Writes all remaining models to spools, before any later task of the transfer executor. After that, this snapshot
+     * references no object of any model.
      */
     public synchronized void spool() {
         live.forEach((name, snapshot) -> spool(name, snapshot, transfer));
@@ -211,16 +223,16 @@ public final class LocalSnapshot {
         }
     }
 
-    /** Completes when each model that is being spooled has finished or failed. */
+    /** Returns a future that completes when each model that is being spooled has finished or failed. */
     public synchronized CompletableFuture<Void> whenSpooled() {
         return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
     }
 
     /**
-     * Restores the models that are in spools, and returns their number. Transfer executor, while nothing else uses the
-     * models.
+     * Restores the models that are in spools, and returns their number. Must be called on the transfer executor, while
+     * nothing else uses the models.
      *
-     * @throws IOException if a model refuses its state
+     * @throws IOException if a model rejects its state
      */
     public int restoreSpooled(StateMachineLookup models) throws IOException {
         int restored = 0;
@@ -237,11 +249,12 @@ public final class LocalSnapshot {
     }
 
     /**
-     * Hands the remaining models over to new state machines. Group's thread.
+     * Hands the in-memory state of the remaining models over to new state machines. Must be called on the group's
+     * thread.
      *
      * @param restored the result of {@link #restoreSpooled}
-     * @return false if the machines would not have the whole state, because a model was spooled meanwhile or is lost.
-     *     Nothing has changed then
+     * @return false, without changing anything, if the state machines would not have the whole state because a model
+     *     was spooled meanwhile or is lost
      */
     public synchronized boolean handOver(StateMachineLookup models, int restored) {
         if (restored + live.size() != names.size()) {
@@ -258,17 +271,20 @@ public final class LocalSnapshot {
         return true;
     }
 
-    /** Whether a part of the state was handed over, and so is no longer in this snapshot. */
+    /** Returns true if a part of the state was handed over, and so is no longer in this snapshot. */
     public boolean isConsumed() {
         return isConsumed;
     }
 
-    /** Whether all models have written their states. Transfer executor, after {@link #spool}. */
+    /**
+     * Returns true if all models have written their states. Must be called on the transfer executor, after
+     * {@link #spool}.
+     */
     boolean isComplete() {
         return spools.size() == names.size();
     }
 
-    /** Restores all models. Transfer executor, after {@link #spool}. */
+    /** Restores all models from their spools. Must be called on the transfer executor, after {@link #spool}. */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
         if (!isComplete()) {
             throw new IOException("it is gone");
@@ -277,13 +293,17 @@ public final class LocalSnapshot {
         return head;
     }
 
-    /** The states of the models that have been written so far, by name. Transfer executor. */
+    /**
+     * Returns the spools of the models that have been written so far, by model name. Must be called on the transfer
+     * executor.
+     */
     public Map<String, Spool> spooled() {
         return Map.copyOf(spools);
     }
 
     /**
-     * Gives up the state. The result has only classes of the JDK. Transfer executor, after {@link #spool}.
+     * Removes the state from this snapshot and returns it in a form that consists only of JDK classes, so that it can
+     * outlive the host's classes. Must be called on the transfer executor, after {@link #spool}.
      *
      * @see Spool#detach
      */
@@ -300,7 +320,7 @@ public final class LocalSnapshot {
         return List.of(headBytes.toByteArray(), notes.toBytes(), models);
     }
 
-    /** Takes over what {@link #detach} has returned. The result is {@linkplain #spool spooled}. */
+    /** Recreates a snapshot from the result of {@link #detach}. All of its models are {@linkplain #spool spooled}. */
     static LocalSnapshot attach(List<?> parts, Executor transfer, DataDirectory directory) throws IOException {
         GroupSnapshot.Head head = GroupSnapshot.readHead(new ByteArrayInputStream((byte[]) parts.get(0)));
         LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, model, never) -> {});
@@ -314,12 +334,15 @@ public final class LocalSnapshot {
         return copy;
     }
 
-    /** Adds a user, which has to {@link #close} this snapshot too. */
+    /** Increments the reference count. The caller has to {@link #close} this snapshot too. */
     public synchronized void retain() {
         users++;
     }
 
-    /** If this is the last user, releases everything, after the earlier tasks of the transfer executor. */
+    /**
+     * Decrements the reference count. The last call releases all resources, after the earlier tasks of the transfer
+     * executor.
+     */
     public synchronized void close() {
         if (--users > 0) {
             return;

@@ -34,14 +34,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state that this node had as a member, from when it starts to rejoin until it is a member. If no node is left that
- * is in the group, the one that has retained most continues with it. See
- * {@code docs/internals/adr/0041-retained-state.md}. It is also the state from which the node continues if a member
- * sends it the entries that it has missed ({@code docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on
+ * Keeps the state that this node had as a member, from the time it starts to rejoin until it is a member again. The
+ * copy has several uses. If no member is left, the node that has retained the newest state continues the group with it;
+ * see {@code docs/internals/adr/0041-retained-state.md}. The node also continues from the copy if a member sends it
+ * only the entries that it has missed ({@code docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on
  * disk keeps a copy so that it need not read its snapshot again, or as a spare if its protocol may be unable to read
- * the log. While the code of a node is restarted, the state waits as a {@link SuspendedState}.
+ * the log. While the code of a node is restarted, the copy is kept as a {@link SuspendedState}.
  *
- * <p>Group's thread; the state itself is written and read on the transfer executor.
+ * <p>Used on the group's thread; the state itself is written and read on the transfer executor.
  */
 public final class RetainedState {
 
@@ -52,10 +52,13 @@ public final class RetainedState {
     private volatile long index;
     private volatile long timeline;
 
-    /** What the protocol held after {@link #index}. A member that has died may have acknowledged it. */
+    /**
+     * The undelivered entries that the protocol held after {@link #index}. They are kept because a member that has died
+     * may have acknowledged them.
+     */
     private UndeliveredTail tail = UndeliveredTail.NONE;
 
-    /** The index by which this copy ranks; see {@link #deferTo}. */
+    /** The index by which this copy is ranked against the copies of other nodes; see {@link #deferTo}. */
     private long rank;
 
     private long epoch;
@@ -69,37 +72,40 @@ public final class RetainedState {
     private volatile LogPosition position = LogPosition.NONE;
     private AtomicBoolean distrusted = new AtomicBoolean();
 
-    /** Whether the present state machines have continued from the copy, and so have newer state. */
+    /** True if the current state machines have continued from the copy, and so have newer state than the copy. */
     private volatile boolean isResumed;
 
-    /** Whether the copy is of a durable group whose protocol may be unable to read the log. */
+    /** True if the copy is a spare for a durable group whose protocol may be unable to read the log. */
     private volatile boolean isSpare;
 
-    /** Whether the group has ordered no entry of a user. */
+    /** True if the group had not ordered any user entry when the state was retained. */
     private volatile boolean isEmpty;
 
-    /** Whether the copy is in a rescue file, or the next node has to put it there. */
+    /** True if the copy is already saved in a rescue file, or the next node is responsible for saving it. */
     private volatile boolean isRescued;
 
     private boolean wasSuspended;
 
-    /** @param rescue writes a copy to a file */
+    /** @param rescue writes a copy to a rescue file */
     public RetainedState(GroupContext groupContext, Consumer<LocalSnapshot> rescue) {
         this.groupContext = groupContext;
         this.rescue = rescue;
     }
 
-    /** The last entry of the log in this state; 0 if there is none. */
+    /** Returns the index of the last log entry in the retained state, or 0 if no state is retained. */
     public long index() {
         return index;
     }
 
-    /** Whether this node has entries that it could not read from a log. Any thread. */
+    /**
+     * Returns true if this node has retained entries that it could not read back from a log. May be called from any
+     * thread.
+     */
     public boolean isOnlyInMemory() {
         return index > 0 || isSpare && groupContext.isLogUnreadable(protocol);
     }
 
-    /** The type of the protocol that the group ran on when the state was retained. */
+    /** Returns the type of the protocol that the group ran on when the state was retained. */
     public String protocol() {
         return protocol;
     }
@@ -111,8 +117,8 @@ public final class RetainedState {
     }
 
     /**
-     * Ranks this copy just below one that holds all its entries, for as long as that has its tail. A copy's rank never
-     * rises, so two nodes can't both find that theirs is the best.
+     * Lowers this copy's rank to just below a copy that holds all of its entries, for as long as that copy keeps its
+     * undelivered tail. A copy's rank never rises, so two nodes can't both conclude that their own copy is the best.
      */
     public void deferTo(StateCopy longer) {
         rank = Math.min(rank, longer.index());
@@ -123,7 +129,8 @@ public final class RetainedState {
     }
 
     /**
-     * The tail can't be applied. Unless this copy has applied the most, those that have deferred to it prevail again.
+     * Drops the undelivered entries, because they can't be applied. Unless this copy has applied the most entries, the
+     * copies that have deferred to it then prevail again.
      */
     public void dropTail(Collection<StateCopy> otherCopies) {
         boolean isBehind = otherCopies.stream()
@@ -132,14 +139,17 @@ public final class RetainedState {
         tail = isBehind ? UndeliveredTail.NONE : new UndeliveredTail(tail.progress(), List.of());
     }
 
-    /** Names of the nodes that may have newer state. Each has to answer before this node continues with what it has. */
+    /**
+     * Returns the names of the nodes that may have newer state. Each has to answer before this node continues with its
+     * retained state.
+     */
     public Set<String> others() {
         return others;
     }
 
     /**
-     * Names of the nodes that may have the group's state. Each has to confirm that it has none before this node
-     * bootstraps the group or continues alone.
+     * Returns the names of the nodes that may have the group's state. Each has to confirm that it has no state before
+     * this node bootstraps the group or continues alone.
      */
     public Set<String> mayHaveState() {
         Set<String> names = new TreeSet<>(groupContext.notes().others());
@@ -150,8 +160,8 @@ public final class RetainedState {
     /**
      * Retains the state of a member that is about to end.
      *
-     * @param nextTimeline of the group that the node joins next, if all goes well. If that is another one than now, the
-     *     copy is {@linkplain #save saved} when the member yields
+     * @param nextTimeline the timeline of the group that the node expects to join next. If it differs from the current
+     *     timeline, the copy is {@linkplain #save saved} when the member yields
      */
     public void retain(GroupState of, long nextTimeline) {
         if (of.findView().isPresent() && !of.isDurable()) {
@@ -161,11 +171,12 @@ public final class RetainedState {
     }
 
     /**
-     * Retains the state of a member that ends without yielding to another one, in case no other node has all its
+     * Retains the state of a member that ends without yielding to another member, in case no other node has all its
      * entries. The member may end in the middle of a stack change, so a node without a log rejoins with a full
      * transfer. After a change to a durable stack, the only copy is in memory until the first snapshot is on disk.
      *
-     * @param hasProtocolFailed then a durable group's state may not be on disk yet
+     * @param hasProtocolFailed whether the protocol has failed, in which case even a durable group's state may not be
+     *     on disk yet
      */
     public void retainAsFallback(GroupState of, boolean hasProtocolFailed) {
         if (index != 0) {
@@ -180,13 +191,13 @@ public final class RetainedState {
                 take(of, false);
             }
         } catch (RuntimeException | Error e) {
-            // The member has to end, even without memory.
+            // The failure is only logged, because the member has to end even if there is no memory for the copy.
             failed(copy, e.toString());
         }
     }
 
     private void remember(GroupState of, long nextTimeline) {
-        // A join that has brought nothing new leaves the tail valid.
+        // The tail is kept if the state is unchanged, as after a failed join that has brought nothing new.
         if (index != of.lastIndex()
                 || epoch != of.epoch()
                 || timeline != of.view().timeline()) {
@@ -229,7 +240,10 @@ public final class RetainedState {
         return MemoryShare.STATE.of(groupContext.environment().heapBytes());
     }
 
-    /** Nobody can continue from that copy, but it may be the only one of the other models. Any thread. */
+    /**
+     * Handles a failure to write a copy. The node can't continue from that copy, but it is saved to a rescue file,
+     * because it may be the only copy of the other models. May be called from any thread.
+     */
     private synchronized void failed(@Nullable LocalSnapshot lost, String why) {
         if (lost == copy) {
             if (index != 0 && !isEmpty && !isResumed) {
@@ -246,7 +260,7 @@ public final class RetainedState {
     }
 
     /**
-     * This node has a log, which takes precedence over a spare copy.
+     * Records that this node has found a log on disk, which takes precedence over a spare copy.
      *
      * @param timeline the log's group ID
      * @param epoch the last epoch in the log
@@ -267,27 +281,36 @@ public final class RetainedState {
 
     // ---- continuing from the copy
 
-    /** The position of the copy, if this node may continue from it with the entries that it has missed. */
+    /**
+     * Returns the log position of the copy if this node may continue from it with an incremental transfer, and
+     * otherwise {@code NONE}.
+     */
     public LogPosition position() {
         return distrusted.get() ? LogPosition.NONE : position;
     }
 
-    /** The copy that has this {@link #position}; empty if there is none. */
+    /** Returns the copy that is at {@link #position}, or empty if this node can't continue from a copy. */
     public Optional<LocalSnapshot> resumable() {
         return position().exists() ? Optional.ofNullable(copy) : Optional.empty();
     }
 
-    /** The state machines have continued from the copy. Until {@link #retainAgain}, they may have the only one. */
+    /**
+     * Records that the state machines have continued from the copy. Until {@link #retainAgain} is called, they may hold
+     * the only copy of the state.
+     */
     public void resumed() {
         isResumed = true;
     }
 
-    /** See {@link #resumed}. */
+    /** Returns true if the state machines have continued from the copy; see {@link #resumed}. */
     public boolean isResumed() {
         return isResumed;
     }
 
-    /** The join has failed. If the state machines had continued from the copy, their state replaces it. */
+    /**
+     * Retains the state again after a failed join. If the state machines had continued from the copy, their newer state
+     * replaces it.
+     */
     public void retainAgain(GroupState of) {
         LocalSnapshot old = copy;
         boolean isTrusted = position().exists() && !of.distrusted().get();
@@ -304,7 +327,7 @@ public final class RetainedState {
         isResumed = false;
     }
 
-    /** The state must be replaced with the group's, whatever its position is. */
+    /** Rules out an incremental transfer from the copy, so that the node has to receive the group's full state. */
     public void requireFullTransfer() {
         position = LogPosition.NONE;
         if (!isResumed) {
@@ -313,8 +336,8 @@ public final class RetainedState {
     }
 
     /**
-     * Another state is about to be restored: moves the copy out of the models and out of memory, before any later task
-     * of the transfer executor. A copy that the log on disk can replace is dropped.
+     * Frees memory before another state is restored, by moving the copy out of the models to spools before any later
+     * task of the transfer executor. A copy that the log on disk can replace is dropped instead.
      */
     public void makeRoom() {
         if (index == 0 && !isSpare) {
@@ -324,7 +347,10 @@ public final class RetainedState {
         }
     }
 
-    /** Lets the copy use no object of a model. The future completes when that is so. Any thread. */
+    /**
+     * Spools the copy so that it references no object of any model. The future completes when that is done. May be
+     * called from any thread.
+     */
     public CompletableFuture<Void> detachFromModels() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         spool();
@@ -344,10 +370,10 @@ public final class RetainedState {
     // ---- while the node is suspended
 
     /**
-     * Leaves the state, if there is one, to the next node in this process. That needs no disk space.
+     * Hands the retained state, if there is any, over to the next node in this process. That needs no disk space.
      *
-     * @param unsaved called on the transfer executor. Gives up the copies whose rescue files could not be written
-     * @return completes on that executor
+     * @param unsaved called on the transfer executor; hands over the copies whose rescue files could not be written
+     * @return a future that completes on that executor
      */
     public synchronized CompletableFuture<Void> suspend(Supplier<Set<LocalSnapshot>> unsaved) {
         Optional<LocalSnapshot> kept = Optional.ofNullable(copy).filter(same -> index != 0 && !isEmpty);
@@ -367,7 +393,7 @@ public final class RetainedState {
         return CompletableFuture.runAsync(
                 () -> {
                     Set<LocalSnapshot> toRescue = new LinkedHashSet<>(unsaved.get());
-                    // Nobody may continue with a copy that lacks a model.
+                    // A copy that lacks a model goes to a rescue file, because no node may continue with it.
                     kept.filter(each -> !each.isComplete()).ifPresent(toRescue::add);
                     new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue)
                             .put(groupContext);
@@ -375,7 +401,10 @@ public final class RetainedState {
                 groupContext.executors().transfer());
     }
 
-    /** Like {@link #suspend}, but only for the copies whose rescue files could not be written. Any thread. */
+    /**
+     * Like {@link #suspend}, but only for the copies whose rescue files could not be written. May be called from any
+     * thread.
+     */
     public CompletableFuture<Void> handOver(Supplier<Set<LocalSnapshot>> unsaved) {
         return CompletableFuture.runAsync(
                 () -> new SuspendedState(Optional.empty(), new byte[0], unsaved.get()).put(groupContext),
@@ -383,9 +412,9 @@ public final class RetainedState {
     }
 
     /**
-     * Takes over what a suspended node has left. Call it before the first member starts.
+     * Takes over the state that a suspended node has left. Must be called before the first member starts.
      *
-     * @throws IllegalStateException if this version of the host can't read it. It is kept then
+     * @throws IllegalStateException if this version of the host can't read that state, which is then left in place
      */
     public void resume() {
         SuspendedState.take(groupContext).ifPresent(left -> {
@@ -416,7 +445,7 @@ public final class RetainedState {
         number = head.view().number();
         copy = kept;
         wasSuspended = true;
-        // In case the last view can't be read.
+        // Also records the other nodes here, in case the last-view file can't be read.
         groupContext
                 .notes()
                 .wasWith(
@@ -429,7 +458,10 @@ public final class RetainedState {
                 index);
     }
 
-    /** Whether the state is that of a suspended node. The other nodes may then be suspended too, with newer state. */
+    /**
+     * Returns true if the retained state was taken over from a suspended node. The other nodes may then be suspended
+     * too, with newer state.
+     */
     public boolean wasSuspended() {
         return wasSuspended;
     }
@@ -437,13 +469,14 @@ public final class RetainedState {
     // ---- continuing alone, and dropping the state
 
     /**
-     * If this process dies, the reporter sends a message with this key: the others then need not wait for this node.
+     * Records the key of the crash report that tells the other members not to wait for this node if its process dies.
+     * The report is withdrawn when the retained state is discarded.
      */
     public void isReportedAs(String key) {
         report = key;
     }
 
-    /** Restores the models. Transfer executor, after {@link #makeRoom}. */
+    /** Restores the models from the copy. Must be called on the transfer executor, after {@link #makeRoom}. */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
         LocalSnapshot from = copy;
         if (from == null) {
@@ -466,10 +499,11 @@ public final class RetainedState {
     }
 
     /**
-     * This node is a member again.
+     * Drops the retained state, because this node is a member again. If the group may lack some of its entries, it is
+     * first saved to a rescue file.
      *
-     * @param now its first view
-     * @param lineage of the group that it is in now
+     * @param now the new member's first view
+     * @param lineage the lineage of the group that the node is in now
      */
     public void drop(View now, Lineage lineage) {
         if (index != 0) {
@@ -478,7 +512,7 @@ public final class RetainedState {
         discard();
     }
 
-    /** Drops the retained state, because it can't be used. */
+    /** Saves the retained state to a rescue file and drops it, because it can't be used. */
     public void abandon() {
         save();
         discard();
@@ -493,13 +527,14 @@ public final class RetainedState {
 
     private boolean hasAll(View now, long newIndex, Lineage lineage) {
         long other = lineage.digestAt(number);
-        // An operator may have forced nodes with fewer entries to continue, and they may have more by now.
+        // A higher index is not enough. An operator may have forced nodes with fewer entries to continue, and they may
+        // have ordered more entries since.
         return newIndex >= index
                 && Timelines.forces(now.timeline()) == Timelines.forces(timeline)
                 && (other == digest || other == Lineage.UNKNOWN && now.timeline() == timeline);
     }
 
-    /** Writes the copy to a rescue file, once. */
+    /** Writes the copy to a rescue file, unless that was already done. */
     public synchronized void save() {
         LocalSnapshot from = copy;
         if (from != null && !isRescued) {
@@ -508,7 +543,10 @@ public final class RetainedState {
         }
     }
 
-    /** The group continues with it, it is saved, or an operator stops this node. */
+    /**
+     * Drops the retained state without saving it. Called when the group continues with it, when it is already saved, or
+     * when an operator stops this node.
+     */
     public void discard() {
         wasSuspended = false;
         index = 0;

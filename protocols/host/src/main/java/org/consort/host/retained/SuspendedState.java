@@ -12,20 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a suspended node leaves to the next one, in {@link org.consort.host.base.runtime.Environment#suspendedGroups}.
- * It ends with the process, like any state in memory. The host's classes may be replaced meanwhile, so it waits in
- * lists and arrays.
+ * The state that a suspended node leaves for the next node in the same process, in
+ * {@link org.consort.host.base.runtime.Environment#suspendedGroups}. It is lost when the process ends, like any state
+ * in memory. The host's classes may be replaced meanwhile, so it is stored there in plain lists and arrays.
  *
  * @param retained the copy that the node may continue with
- * @param notes what {@link RetainedState} knows about that copy
- * @param unsaved the copies that still need rescue files. The retained one may be among them
+ * @param notes the encoded metadata that {@link RetainedState} has about that copy
+ * @param unsaved the copies that still need rescue files. The retained copy may be among them
  */
-@SuppressWarnings("ArrayRecordComponent") // Never compared.
+@SuppressWarnings("ArrayRecordComponent") // An array component is safe, because instances are never compared.
 record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalSnapshot> unsaved) {
     private static final Logger LOG = LoggerFactory.getLogger(SuspendedState.class);
     private static final int FORMAT = 1;
 
-    /** Transfer executor. */
+    /** Stores this state in the environment for the next node. Must be called on the transfer executor. */
     void put(GroupContext groupContext) {
         String group = groupContext.requestedSettings().name();
         Set<LocalSnapshot> all = new LinkedHashSet<>(unsaved);
@@ -43,7 +43,8 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
             }
         }
         if (!copies.isEmpty()) {
-            // The state of a failed member comes separately, since it may take longer to write.
+            // Merges with any earlier entry, because the state of a failed member may take longer to write and is
+            // handed over separately.
             groupContext
                     .environment()
                     .suspendedGroups()

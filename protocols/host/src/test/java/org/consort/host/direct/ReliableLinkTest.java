@@ -12,7 +12,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.junit.jupiter.api.Test;
 
-/** How much a link puts into the network, where the protocol's frames have to wait behind it. */
+/**
+ * Tests how many bytes a link for direct messages keeps in flight. That amount matters because the protocol's frames
+ * queue behind those bytes in the network.
+ */
 class ReliableLinkTest {
 
     private static final int MIB = 1 << 20;

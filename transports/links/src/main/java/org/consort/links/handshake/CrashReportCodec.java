@@ -9,16 +9,19 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** Encodes a {@link CrashReport}. It is sent in place of a request, by a process that is not a node. */
+/**
+ * Encodes and decodes a {@link CrashReport}. A process that is not a node sends the report in place of a handshake
+ * request.
+ */
 public final class CrashReportCodec {
 
-    /** The longest body. */
+    /** The maximum size of a crash report's body, in bytes. */
     public static final int BODY_LIMIT_BYTES =
             HandshakeFraming.REQUEST_LIMIT_BYTES + Channel.REPORT_LIMIT_BYTES + LinkAuthenticator.TOKEN_LIMIT;
 
     private CrashReportCodec() {}
 
-    /** The body of the message. */
+    /** Returns the encoded body of the message. */
     public static byte[] encode(CrashReport report) {
         ByteWriter body = new ByteWriter().putByte(MessageType.CRASH_REPORT);
         HandshakeFields.putText(body, report.group());

@@ -7,13 +7,13 @@ import org.consort.links.Resolver;
 import org.consort.links.TransportCounters;
 
 /**
- * What handshakes need from their transport. Thread-safe.
+ * The settings and services that a transport provides to its handshakes. Thread-safe.
  *
  * @param <C> the transport's channels
  */
 public interface HandshakeContext<C extends GroupChannel> {
 
-    /** The transport's magics and wire version. */
+    /** Returns the handshake framing, which has the transport's magic numbers and wire version. */
     HandshakeFraming framing();
 
     /** The timeout of a handshake. */
@@ -25,9 +25,9 @@ public interface HandshakeContext<C extends GroupChannel> {
     /** Resolves the host names of addresses. */
     Resolver resolver();
 
-    /** Counts handshakes that fail. */
+    /** Returns the counters in which failed handshakes are counted. */
     TransportCounters counters();
 
-    /** Logs protocol violations of unknown clients. */
+    /** Returns the rate-limited log for protocol violations of unknown clients. */
     RateLimitedLog clientWarnings();
 }

@@ -18,7 +18,7 @@ final class HandshakeFields {
 
     private HandshakeFields() {}
 
-    /** Writes a text. A long one is cut off. */
+    /** Writes a string, and truncates it if it is too long. */
     static void putText(ByteWriter out, String text) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         int length = Math.min(bytes.length, TEXT_LIMIT_BYTES);
@@ -34,7 +34,7 @@ final class HandshakeFields {
         return NetworkErrors.printable(new String(in.getRaw(length), StandardCharsets.UTF_8));
     }
 
-    /** Writes a member, or that there is none. */
+    /** Writes an optional member ID. An absent member is written as an empty name. */
     static void putMember(ByteWriter out, Optional<MemberId> member) {
         putText(out, member.map(MemberId::name).orElse(""));
         out.putLong(member.map(MemberId::incarnation).orElse(0L));
@@ -60,7 +60,10 @@ final class HandshakeFields {
         return List.copyOf(in.getList(EXTENSION_LIMIT, ByteReader::getInt));
     }
 
-    /** A copy of the rest of a body, whose length the framing has bounded. */
+    /**
+     * Returns a copy of the rest of a body. No limit is needed, because the framing has already limited the body's
+     * length.
+     */
     static byte[] rest(ByteReader in) {
         return in.getRaw(in.remaining());
     }

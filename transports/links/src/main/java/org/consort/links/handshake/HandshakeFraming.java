@@ -8,16 +8,20 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
- * Frames the messages of a handshake: magic, version, length, body. A body may grow in later minor versions; readers
- * ignore what they don't know. Each transport has its own magics and version.
+ * Frames the messages of a handshake, each of which consists of a magic number, a version, a length and a body. Later
+ * minor versions may add fields to a body; readers ignore unknown fields. Each transport has its own magic numbers and
+ * version.
  *
- * @param requestMagic begins each message of the dialling node
- * @param responseMagic begins each message of the dialled node; it differs, so that a socket that is connected to
- *     itself is noticed
+ * @param requestMagic the magic number that begins each message of the dialling node
+ * @param responseMagic the magic number that begins each message of the dialled node; it differs from the request's, so
+ *     that a socket that is connected to itself is detected
  */
 public record HandshakeFraming(int requestMagic, int responseMagic, int major, int minor) {
 
-    /** Magic, major, minor, length of the body: the same in every version. */
+    /**
+     * The size of the header, which contains the magic number, the major and minor version, and the length of the body.
+     * The header is the same in every version.
+     */
     public static final int HEADER_BYTES = 8;
     /** The longest body of a request. */
     public static final int REQUEST_LIMIT_BYTES = 1024;
@@ -69,10 +73,10 @@ public record HandshakeFraming(int requestMagic, int responseMagic, int major, i
     }
 
     /**
-     * Takes the next message of the dialling node from the buffer; empty while it is incomplete. Consumes nothing until
-     * then.
+     * Reads the dialling node's next message from the buffer. Returns empty, and consumes nothing, while the message is
+     * incomplete.
      *
-     * @param limitBytes the longest body
+     * @param limitBytes the maximum size of the body
      * @throws MalformedException as soon as the bytes show that the message is invalid
      */
     public Optional<Message> nextRequest(ByteBuffer in, int limitBytes) {
@@ -84,7 +88,10 @@ public record HandshakeFraming(int requestMagic, int responseMagic, int major, i
         return next(responseMagic, in, PROOF_LIMIT_BYTES);
     }
 
-    /** The type of the message that begins at the buffer's position. It is known before the message is complete. */
+    /**
+     * Returns the type of the message that begins at the buffer's position, without consuming it. The type is available
+     * before the message is complete.
+     */
     static int peekType(ByteBuffer in) {
         return in.remaining() > HEADER_BYTES ? in.get(in.position() + HEADER_BYTES) & 0xff : MessageType.NONE;
     }

@@ -8,26 +8,26 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A message as long as the MTU, which precedes the request for a link. A path that drops only large packets (an MTU
- * black hole) then fails the handshake. Otherwise each new link would carry a few heartbeats and stall at the first
- * large frame, so its member would never stay suspected. IS-IS pads its hello packets for the same reason (RFC 3719,
- * section 6). Thread-safe.
+ * Creates the padding message, which is as long as the MTU and precedes the request for a link. With the padding, the
+ * handshake fails on a path that drops only large packets (an MTU black hole). Without it, each new link would carry a
+ * few heartbeats and then stall at the first large frame, so the peer would never stay suspected. IS-IS pads its hello
+ * packets for the same reason (RFC 3719, section 6). Thread-safe.
  */
 public final class HandshakePadding {
 
-    /** The longest body: a jumbo frame. */
+    /** The maximum size of the padding, which is the size of a jumbo frame. */
     static final int BODY_LIMIT_BYTES = 9216;
 
     private static final int ETHERNET_MTU = 1500;
 
-    /** By local address. Looking it up lists all interfaces. */
+    /** A cache of the MTU of each local address. The lookup is expensive, because it lists all network interfaces. */
     private static final Map<InetAddress, Integer> MTUS = new ConcurrentHashMap<>();
 
     private HandshakePadding() {}
 
     /**
-     * The body of the message for a connection from this local address; none on the loopback, or if the limit leaves no
-     * room.
+     * Returns the body of the padding message for a connection from this local address. Returns empty on the loopback
+     * interface, or if the limit leaves no room for padding.
      */
     static Optional<byte[]> from(InetAddress local, int limitBytes) {
         return local.isLoopbackAddress() || limitBytes < 1
@@ -51,7 +51,8 @@ public final class HandshakePadding {
             MTUS.put(local, mtu);
             return mtu;
         } catch (SocketException e) {
-            // For example, no file descriptor is left. The next connection asks again.
+            // This can happen if no file descriptor is left, for example. The default is not cached, so the next
+            // connection repeats the lookup.
             return ETHERNET_MTU;
         }
     }

@@ -8,18 +8,18 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * The first message of a dialling node.
+ * The request with which a dialling node begins the handshake.
  *
  * @param group the group for which it dials
  * @param from the member that dials
  * @param address the address at which that member can be dialled
- * @param expected the member to link to; empty in a greeting
+ * @param expected the member to link to; empty in a greeting, which only asks which member listens at the address
  * @param extension up to 8 numbers that the transport defines, and has to check
  */
 public record HandshakeRequest(
         String group, MemberId from, String address, Optional<MemberId> expected, List<Integer> extension) {
 
-    /** True if it only asks which member is there; false if it wants a link. */
+    /** Returns true if the request only asks which member listens at the address, and false if it asks for a link. */
     public boolean isGreeting() {
         return expected.isEmpty();
     }

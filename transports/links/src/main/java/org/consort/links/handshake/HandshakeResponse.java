@@ -12,10 +12,10 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
- * The response of a dialled node.
+ * The response with which a dialled node accepts or refuses a handshake request.
  *
  * @param refusal the reason of a refusal; empty if the request is accepted
- * @param who the responding node's member of that group, if there is one
+ * @param who the responding node's identity in the requested group, if it has one
  * @param why a human-readable explanation
  * @param extension up to 8 numbers that the transport defines, and has to check
  */
@@ -35,23 +35,25 @@ public record HandshakeResponse(
             ConnectFailure.DENIED);
 
     /**
-     * Refusals that only a member of the group can give: so it names itself, and proves its identity if the channel has
-     * a guard.
+     * The refusals that only a member of the group can send. Such a response must name the member, and prove its
+     * identity if the channel has an authenticator.
      */
     private static final Set<ConnectFailure> OF_A_MEMBER =
             Set.of(ConnectFailure.OTHER_MEMBER, ConnectFailure.SAME_NAME, ConnectFailure.SELF);
 
-    /** Accepts a request. */
+    /** Returns a response that accepts a request. */
     public static HandshakeResponse accepted(MemberId self, List<Integer> extension) {
         return new HandshakeResponse(Optional.empty(), Optional.of(self), "", extension);
     }
 
-    /** Refuses a request. */
+    /** Returns a response that refuses a request. */
     public static HandshakeResponse refused(Rejection why) {
         return new HandshakeResponse(Optional.of(why.refusal()), why.self(), why.why(), List.of());
     }
 
-    /** Encodes and frames the message. If there is an exchange, this side's proof follows the fields. */
+    /**
+     * Encodes and frames the message. If the link is authenticated, this side's confirmation token follows the fields.
+     */
     public byte[] encode(HandshakeFraming framing, Optional<LinkAuthenticator.Accepted> exchange) {
         ByteWriter body = new ByteWriter().putByte(refusal.map(CODES::indexOf).orElse(-1) + 1);
         HandshakeFields.putMember(body, who);

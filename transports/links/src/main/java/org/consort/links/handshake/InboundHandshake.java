@@ -14,9 +14,9 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake of an accepted connection. It checks the request, authenticates the dialling node, and then grants a
- * link or closes the connection. It runs on the listener's thread, so that a busy group does not delay the responses to
- * others.
+ * The dialled side of the handshake, which runs on an accepted connection. It checks the request, authenticates the
+ * dialling node, and then grants a link or closes the connection. It runs on the listener's thread, so that a busy
+ * group does not delay the handshakes of other groups.
  *
  * @param <C> the transport's channels
  */
@@ -40,7 +40,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     /**
      * Starts to wait for a request.
      *
-     * @param address where the connection comes from, for messages
+     * @param address the remote address of the connection, for log messages
      */
     protected InboundHandshake(HandshakeContext<C> context, String address) {
         this.context = context;
@@ -48,7 +48,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         this.address = address;
     }
 
-    // ---- what the transport does
+    // ---- Methods that the transport implements
 
     /** Sends a message. */
     protected abstract void send(byte[] message);
@@ -60,8 +60,8 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     protected abstract void close();
 
     /**
-     * The transport's own check of a request, before the group is looked up. Returns false after it has called
-     * {@link #refuse}.
+     * Performs the transport's own check of a request, before the group is looked up. To reject the request, the method
+     * calls {@link #refuse} and returns false.
      *
      * @throws MalformedException if the request's extension is invalid
      */
@@ -70,11 +70,11 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     /**
      * Passes the connection on to the group, which sends the response.
      *
-     * @param exchange has authenticated the dialling node; empty if the channel has no authenticator
+     * @param exchange the exchange that has authenticated the dialling node; empty if the channel has no authenticator
      */
     protected abstract void link(C group, HandshakeRequest request, Optional<LinkAuthenticator.Accepted> exchange);
 
-    /** The longest body of a signed crash report. No message is longer. */
+    /** Returns the maximum size of the body of a signed crash report, which is the largest of all messages. */
     protected int signedReportLimitBytes() {
         return CrashReportCodec.BODY_LIMIT_BYTES;
     }
@@ -88,15 +88,16 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         return CrashReportCodec.decode(body);
     }
 
-    // ---- what the transport reports
+    // ---- Methods that the transport calls
 
-    /** True once the connection was passed on or closed. */
+    /** Returns true once the handshake has ended, because the connection was passed to its group or closed. */
     public final boolean isDone() {
         return done;
     }
 
     /**
-     * Consumes the complete messages in the buffer. The remaining bytes must be passed again, with those that follow.
+     * Consumes the complete messages in the buffer. The caller must pass any remaining bytes again, together with the
+     * bytes that arrive next.
      */
     public final void received(ByteBuffer in) {
         try {
@@ -113,7 +114,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         }
     }
 
-    /** Closes the connection, unless the handshake is done. */
+    /** Handles the handshake timeout by closing the connection, unless the handshake is already done. */
     public final void timedOut() {
         if (!done) {
             context.counters().lateHandshakes.increment();
@@ -129,9 +130,10 @@ public abstract class InboundHandshake<C extends GroupChannel> {
     }
 
     /**
-     * The other end has closed the connection.
+     * Records that the other end has closed the connection.
      *
-     * @param hasSent false if it sent nothing at all: then it was a probe, which is no error
+     * @param hasSent false if the other end sent nothing at all; the connection was then a probe, which does not count
+     *     as an error
      */
     public final void disconnected(boolean hasSent) {
         if (!done && hasSent) {
@@ -163,7 +165,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         sendLast(HandshakeResponse.refused(why).encode(framing, exchange));
     }
 
-    // ---- the steps
+    // ---- The steps of the handshake
 
     /** The next message other than padding; empty while it is incomplete. */
     private Optional<HandshakeFraming.Message> next(ByteBuffer in) {
@@ -186,7 +188,7 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         };
     }
 
-    /** Only the first message may be padding. */
+    /** Returns true if a message of this type is to be skipped as padding. Only the first message may be padding. */
     private boolean isPadding(int type) {
         return type == MessageType.PADDING && !wasPadded && challenged == null;
     }
@@ -207,7 +209,10 @@ public abstract class InboundHandshake<C extends GroupChannel> {
         }
     }
 
-    /** Answers a crash report only if it was accepted: its sender treats any response as success. */
+    /**
+     * Handles a crash report. A response is sent only if the report was accepted, because the sender treats any
+     * response as success.
+     */
     private void report(HandshakeFraming.Message message) {
         done = true;
         try {

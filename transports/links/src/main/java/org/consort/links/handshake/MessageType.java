@@ -1,14 +1,14 @@
 package org.consort.links.handshake;
 
 /**
- * The first byte of a message's body. Other values in a message from the dialled node are the codes of
- * {@link HandshakeResponse}.
+ * The types of handshake messages. The type is the first byte of a message's body. In a message from the dialled node,
+ * all other values are the refusal codes of {@link HandshakeResponse}.
  */
 public final class MessageType {
 
     /** A request for a link. */
     public static final int LINK = 1;
-    /** A request that only asks which member is there. */
+    /** A request that only asks which member listens at the address, without opening a link. */
     public static final int GREET = 2;
     /** The answer to a challenge. */
     public static final int PROOF = 3;
@@ -24,7 +24,7 @@ public final class MessageType {
     /** From the dialled node: the dialling node must authenticate itself first. */
     public static final int CHALLENGE = 0xff;
 
-    /** Not on the wire: the body is empty, or none of it has arrived yet. */
+    /** A placeholder that is never sent. It means that the body is empty, or that none of the body has arrived yet. */
     static final int NONE = -1;
 
     private MessageType() {}

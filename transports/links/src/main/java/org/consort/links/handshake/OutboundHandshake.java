@@ -20,8 +20,8 @@ import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to reach the node at an address: connect, send the request and read the response, all within one timeout.
- * Runs on the group's loop.
+ * The dialling side of the handshake, which makes one attempt to reach the node at an address. It connects, sends the
+ * request and reads the response, all within one timeout. Runs on the group's event loop.
  */
 public abstract class OutboundHandshake implements DialAttempt {
 
@@ -56,9 +56,12 @@ public abstract class OutboundHandshake implements DialAttempt {
         this.outcome = outcome;
     }
 
-    // ---- what the transport does
+    // ---- Methods that the transport implements
 
-    /** Starts to connect. The transport calls {@link #established} and then {@link #sendRequest}, or {@link #fail}. */
+    /**
+     * Starts to connect. The transport must then call {@link #established} followed by {@link #sendRequest}, or else
+     * call {@link #fail}.
+     */
     protected abstract void connect(SocketAddress to);
 
     /** Sends a message. */
@@ -68,7 +71,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     protected abstract void close();
 
     /**
-     * The transport's own check of a response.
+     * Performs the transport's own check of a response.
      *
      * @throws Denied if the response is not from the member that it names
      * @throws MalformedException if its extension is invalid
@@ -76,13 +79,13 @@ public abstract class OutboundHandshake implements DialAttempt {
     protected abstract void check(HandshakeResponse response) throws Denied;
 
     /**
-     * Gives up the connection, which the other end has accepted.
+     * Hands over the connection after the other end has accepted the handshake.
      *
-     * @param rest what was received after the response
+     * @param rest the bytes that were received after the response
      */
     protected abstract DialedConnection accepted(HandshakeResponse response, ByteBuffer rest);
 
-    // ---- the steps
+    // ---- The steps of the handshake
 
     @Override
     public final DialAttempt at(InetSocketAddress resolved) {
@@ -130,8 +133,8 @@ public abstract class OutboundHandshake implements DialAttempt {
     /**
      * Must be called when the socket is connected, before anything is sent. Returns false if the attempt ends here.
      *
-     * <p>It fails if the socket is connected to itself. TCP allows that if the local port happens to be the dialled
-     * one, which is possible only when nobody listens.
+     * <p>The attempt fails if the socket is connected to itself. TCP allows such a connection if the local port happens
+     * to be the dialled port, which is possible only when nothing listens on that port.
      */
     protected final boolean established(SocketAddress local, SocketAddress remote) {
         if (local.equals(remote)) {
@@ -145,7 +148,7 @@ public abstract class OutboundHandshake implements DialAttempt {
     /**
      * Sends the request. {@link HandshakePadding} precedes a request for a link.
      *
-     * @param paddedLimitBytes padding and request together are no longer than this
+     * @param paddedLimitBytes the maximum combined size of the padding and the request
      */
     protected final void sendRequest(SocketAddress local, int paddedLimitBytes) {
         ByteWriter body = request.encode();
@@ -162,8 +165,8 @@ public abstract class OutboundHandshake implements DialAttempt {
     }
 
     /**
-     * Consumes the next message in the buffer, if it is complete. The remaining bytes must be passed again, with those
-     * that follow.
+     * Consumes the next message in the buffer, if it is complete. The caller must pass any remaining bytes again,
+     * together with the bytes that arrive next.
      */
     protected final void received(ByteBuffer in) {
         try {
@@ -204,7 +207,7 @@ public abstract class OutboundHandshake implements DialAttempt {
         HandshakeResponse response = HandshakeResponse.decode(body);
         check(response);
         Optional<MemberId> who = response.who();
-        // A response that names no member proves nothing either way.
+        // A response that names no member contains no confirmation, so it can't be authenticated.
         if (exchange.isPresent() && who.isPresent()) {
             byte[] fields = start.getRaw(body.position() - start.position());
             exchange.get().checkConfirmation(who.get(), fields, HandshakeFields.rest(body));
@@ -219,7 +222,7 @@ public abstract class OutboundHandshake implements DialAttempt {
         }
     }
 
-    // ---- the end
+    // ---- The end of the handshake
 
     /**
      * The exchange that has authenticated both ends. It must be notified when the link is up. Empty if the channel has

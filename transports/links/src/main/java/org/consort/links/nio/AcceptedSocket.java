@@ -7,7 +7,8 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.spi.transport.LinkAuthenticator;
 
 /**
- * A connection on which another member has asked for a link. Its request is checked, and waits for the response.
+ * A connection on which another member has asked for a link. The request has been checked, and the peer is waiting for
+ * the response.
  *
  * @param address the address from which it was dialled, for messages
  * @param exchange the exchange that authenticated the dialling node; empty if that is not needed

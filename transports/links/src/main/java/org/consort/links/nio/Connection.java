@@ -16,33 +16,41 @@ import org.consort.links.handshake.HandshakeFraming;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A non-blocking connection. It carries the handshake, and then whatever its link sends. It breaks at once when the
- * process at its other end dies. Belongs to the thread of the selector that it is attached to.
+ * A non-blocking socket connection. It carries the handshake, and then the data of its link. It breaks immediately when
+ * the process at the other end dies. It must be used only on the thread of the selector that it is attached to.
  */
 public final class Connection {
 
-    /** In seconds, seconds and attempts: a machine that vanished is noticed within about half a minute. */
+    /**
+     * The TCP keep-alive options: the idle time in seconds, the probe interval in seconds, and the number of probes.
+     * With these values, a machine that has vanished is detected within about half a minute.
+     */
     private static final Map<String, Integer> KEEP_ALIVE =
             Map.of("TCP_KEEPIDLE", 15, "TCP_KEEPINTERVAL", 5, "TCP_KEEPCOUNT", 3);
 
-    /** Receives the events of a connection, never from within one of its methods. */
+    /**
+     * Receives the events of a connection. The listener is never called from within one of the connection's own
+     * methods.
+     */
     public interface Listener {
-        /** The connection that was dialled is established. Only a handshake gets this call. */
+        /** Called when a dialled connection has been established. Only a handshake receives this call. */
         default void connected() {}
 
         /**
-         * Bytes were received, from the buffer's position to its limit. The buffer is little-endian. Bytes that are not
-         * read are passed again, with those that follow.
+         * Called when bytes have been received. They range from the buffer's position to its limit, and the buffer is
+         * little-endian. Bytes that the listener does not read are passed again, together with the bytes that arrive
+         * next.
          */
         void onData(ByteBuffer in);
 
-        /** The socket has room again after {@link #write} has left bytes. */
+        /** Called when the socket has room again, after {@link #write} could not send all bytes. */
         default void onWritable() {}
 
         /**
-         * The connection broke, at the other end or in between. It is closed, and no further call follows.
+         * Called when the connection has broken, at the other end or in the network. The connection is closed, and no
+         * further call follows.
          *
-         * @param refused whether it was never established, because nothing listens at its address
+         * @param refused true if the connection was never established, because nothing listens at its address
          */
         void disconnected(String why, boolean refused);
     }
@@ -51,7 +59,7 @@ public final class Connection {
     private final ByteBuffer word = ByteBuffer.allocate(1);
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** Has room for the longest message of a handshake, a crash report. */
+    /** The read buffer. It has room for the longest handshake message, which is a crash report. */
     private ByteBuffer in = ByteBuffer.allocate(HandshakeFraming.HEADER_BYTES + CrashReportCodec.BODY_LIMIT_BYTES)
             .order(ByteOrder.LITTLE_ENDIAN);
 
@@ -59,7 +67,10 @@ public final class Connection {
     private @Nullable SelectionKey key;
     private boolean connecting;
 
-    /** Wraps a socket that is connected, or one that is not started yet. Closes it if that fails. */
+    /**
+     * Wraps a socket that is either connected or has not started to connect yet. Closes the socket if it can't be
+     * configured.
+     */
     Connection(SocketChannel socket) throws IOException {
         this.socket = socket;
         try {
@@ -102,7 +113,10 @@ public final class Connection {
         owner = listener;
     }
 
-    /** Reads up to this many bytes at once from now on. Must not be called within {@link Listener#onData}. */
+    /**
+     * Enlarges the read buffer, so that up to this many bytes are read at once. Must not be called within
+     * {@link Listener#onData}.
+     */
     public void enlargeReads(int bytes) {
         in = ByteBuffer.allocate(Math.max(bytes, in.capacity()))
                 .order(ByteOrder.LITTLE_ENDIAN)
@@ -110,8 +124,8 @@ public final class Connection {
     }
 
     /**
-     * Detaches the connection from its selector, so that it can go to another thread. The selector has to select once
-     * more after this, which removes the connection from it.
+     * Detaches the connection from its selector, so that it can be handed to another thread. The selector has to select
+     * once more after this, which removes the connection from it.
      */
     void detach() {
         if (key != null) {
@@ -154,7 +168,8 @@ public final class Connection {
         }
         in.flip();
         listener.onData(in);
-        // A goodbye may follow the response of a handshake at once, and nothing may follow the goodbye.
+        // Pass the remaining bytes to the new listener now. A goodbye may immediately follow the handshake response,
+        // and no later data may arrive that would trigger another read.
         Listener next = owner;
         if (next != null && !next.equals(listener) && in.hasRemaining()) {
             next.onData(in);
@@ -171,9 +186,9 @@ public final class Connection {
     }
 
     /**
-     * Sends as many of the remaining bytes as the socket takes. If some are left, {@link Listener#onWritable} follows.
-     * If the connection is broken, the bytes are discarded: the listener learns of that when all that the peer has sent
-     * is read, which may include its goodbye.
+     * Sends as many of the remaining bytes as the socket accepts. If some bytes are left, {@link Listener#onWritable}
+     * is called later. If the connection is broken, the bytes are discarded. The listener is notified of the break only
+     * after everything that the peer has sent has been read, because that data may include the peer's goodbye.
      */
     public void write(ByteBuffer bytes) {
         try {
@@ -195,8 +210,8 @@ public final class Connection {
     }
 
     /**
-     * Sends a control byte. If there is no room for it, it is dropped: the peer then has enough control bytes left to
-     * read.
+     * Sends a control byte. If the socket has no room, the byte is dropped. That is harmless, because the peer then
+     * still has many unread control bytes.
      */
     public void send(byte one) {
         word.put(0, one).clear();
@@ -208,12 +223,12 @@ public final class Connection {
             socket.write(message);
             return !message.hasRemaining();
         } catch (IOException e) {
-            // The reading side notices this, and reports it.
+            // Safe to ignore: the next read detects the broken connection, and reports it.
             return false;
         }
     }
 
-    /** False once it is closed, or its break was reported. */
+    /** Returns true until the connection is closed, or its break has been reported. */
     public boolean isOpen() {
         return socket.isOpen();
     }
@@ -223,12 +238,12 @@ public final class Connection {
         closed.thenRun(task);
     }
 
-    /** Like {@link #close}, but discards what has not been sent, and tells the peer at once. */
+    /** Like {@link #close}, but discards unsent data, and notifies the peer immediately with a TCP reset. */
     public void reset() {
         try {
             socket.setOption(StandardSocketOptions.SO_LINGER, 0);
         } catch (IOException e) {
-            // It is closed already.
+            // The socket is already closed.
             in.clear();
         }
         close();

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * An event loop with a selector. Each iteration serves the {@link Connection}s that are ready, runs the submitted tasks
- * and the timers, and then the tasks for its end. A transport that also has to poll overrides {@link #iterate}.
+ * An event loop that is based on an NIO selector. Each iteration serves the {@link Connection}s that are ready, runs
+ * the submitted tasks and the timers, and finally runs the tasks that were scheduled for the end of the iteration. A
+ * transport that also has to poll overrides {@link #iterate}.
  */
 public class SelectorEventLoop implements LinkEventLoop {
 
@@ -45,7 +46,7 @@ public class SelectorEventLoop implements LinkEventLoop {
      * Creates a loop that is not started.
      *
      * @param context counts and logs the iterations that fail
-     * @throws UncheckedIOException if there is no selector to be had
+     * @throws UncheckedIOException if a selector can't be opened
      */
     public SelectorEventLoop(HandshakeContext<?> context) {
         this.context = context;
@@ -111,7 +112,8 @@ public class SelectorEventLoop implements LinkEventLoop {
 
     private void runOnce() {
         try {
-            // An interrupt that a group left behind would close sockets.
+            // Clear the interrupt flag. If a group's code has left it set, the next I/O operation would close its
+            // socket.
             Thread.interrupted();
             iterate();
         } catch (RuntimeException | IOException | Error e) {
@@ -132,24 +134,29 @@ public class SelectorEventLoop implements LinkEventLoop {
         }
     }
 
-    /** One iteration. If it throws an exception, that is logged, and the next iteration follows. */
+    /**
+     * Runs one iteration. If it throws an exception, the exception is logged, and the loop continues with the next
+     * iteration.
+     */
     protected void iterate() throws IOException {
         long waitNanos = endTasks.isEmpty() ? untilTimerNanos(SLEEP_NANOS) : 0;
         select(waitNanos <= 0 ? 0 : TimeUnit.NANOSECONDS.toMillis(waitNanos - 1) + 1);
-        // The time before the jobs: an answer that comes while a job blocks must not count as a timeout.
+        // Read the time before the jobs run. Otherwise a timer could expire while a job blocks, although its response
+        // has arrived in the meantime.
         long nowNanos = System.nanoTime();
         runJobs();
         runTimers(nowNanos);
         runEndTasks();
     }
 
-    /** The loop has ended. Runs on its thread. */
+    /** Called on the loop's thread when the loop has ended. */
     protected void onEnd() {}
 
     /**
      * Serves the connections that are ready, and returns their number.
      *
-     * @param waitMillis how long to wait for one, unless a task is submitted; 0 not to wait
+     * @param waitMillis the maximum time to wait for a connection to become ready; a submitted task ends the wait, and
+     *     0 means not to wait
      */
     protected final int select(long waitMillis) throws IOException {
         if (waitMillis <= 0) {

@@ -12,7 +12,7 @@ import org.consort.spi.transport.ChannelRequest;
 
 /**
  * The channel of one group, whose connections are on a {@link SelectorEventLoop}. A subclass dials with a
- * {@link SocketOutboundHandshake}, and makes links of the connections that its {@link SocketListener} has accepted.
+ * {@link SocketOutboundHandshake}, and creates links from the connections that its {@link SocketListener} has accepted.
  */
 public abstract class SocketGroupChannel extends LinkChannel {
 
@@ -27,8 +27,9 @@ public abstract class SocketGroupChannel extends LinkChannel {
     }
 
     /**
-     * Makes a link of a connection that is on this channel's loop now. The link gets the connection's events from now
-     * on. When it is ready, it answers the request, and is passed to {@link #established}.
+     * Creates a link from an accepted connection that has been moved to this channel's event loop. The link receives
+     * the connection's events from now on. When the link is ready, it must answer the request and pass itself to
+     * {@link #established}.
      */
     protected abstract SocketInboundLink accept(AcceptedSocket accepted);
 
@@ -37,7 +38,7 @@ public abstract class SocketGroupChannel extends LinkChannel {
         return loop;
     }
 
-    /** Takes a connection from the listener. Callable from any thread. */
+    /** Takes over an accepted connection from the listener. May be called from any thread. */
     final void handOver(AcceptedSocket accepted) {
         loop.execute(() -> admit(accepted));
     }
@@ -54,7 +55,7 @@ public abstract class SocketGroupChannel extends LinkChannel {
         try {
             connection.attach(loop.selector(), SelectionKey.OP_READ);
         } catch (IOException e) {
-            // The connection broke on its way here: the dialling node will dial again.
+            // The connection broke while it was being handed over. The dialling node will dial again.
             connection.close();
             return;
         }

@@ -33,8 +33,8 @@ final class SocketInboundHandshake<C extends SocketGroupChannel> extends Inbound
     }
 
     /**
-     * Passes the connection on to its group, if it was accepted. Must not be called while the connection is being read:
-     * from then on another thread reads it.
+     * Passes the connection to its group, if the request was accepted. Must not be called while the connection is being
+     * read, because another thread reads it from then on.
      */
     void handOver() {
         handOver.run();
@@ -47,7 +47,7 @@ final class SocketInboundHandshake<C extends SocketGroupChannel> extends Inbound
         }
     }
 
-    /** Closes the connection, since too many have an incomplete handshake. */
+    /** Closes the connection, because too many connections have an incomplete handshake. */
     void evict() {
         context.counters().overLimit.increment();
         abort("too many handshakes in progress");

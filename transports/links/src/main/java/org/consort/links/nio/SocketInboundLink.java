@@ -5,7 +5,10 @@ import org.consort.MemberId;
 import org.consort.links.InboundLink;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** A link from another member, on the connection that this member has dialled. A subclass receives the frames. */
+/**
+ * The base class for an incoming link, which runs on the connection that the other member has dialled. A subclass
+ * receives the frames.
+ */
 public abstract class SocketInboundLink implements InboundLink, Connection.Listener {
 
     /** The link's connection. */
@@ -29,7 +32,7 @@ public abstract class SocketInboundLink implements InboundLink, Connection.Liste
         return accepted.exchange();
     }
 
-    /** Closes the connection. Override it if the link holds more than that. */
+    /** Closes the connection. Override this method if the link holds other resources. */
     @Override
     public void drop() {
         connection.close();

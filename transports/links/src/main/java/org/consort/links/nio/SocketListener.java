@@ -47,9 +47,9 @@ public class SocketListener<C extends SocketGroupChannel> {
     /**
      * Creates a listener that is not started.
      *
-     * @param server is bound, and belongs to the listener from now on. Keep it bound while the transport is open: that
-     *     is why a refused connection proves a crash
-     * @throws UncheckedIOException if there is no selector to be had; the socket is closed then
+     * @param server a bound socket, which the listener owns from now on. It must stay bound while the transport is
+     *     open, because peers take a refused connection as evidence of a crash
+     * @throws UncheckedIOException if a selector can't be opened; the socket is closed then
      */
     public SocketListener(ServerSocketChannel server, HandshakeContext<C> context) {
         this.server = server;
@@ -65,13 +65,16 @@ public class SocketListener<C extends SocketGroupChannel> {
     }
 
     /**
-     * The transport's own check of a request.
+     * Performs the transport's own check of a request.
      *
      * @throws org.consort.spi.MalformedException if the request's extension is invalid
      */
     protected void check(HandshakeRequest request) {}
 
-    /** Does the transport's periodic work on this thread. Returns true to be called again within 20 ms, not 250. */
+    /**
+     * Does the transport's periodic work on the listener's thread. Returns true to be called again within 20 ms instead
+     * of 250 ms.
+     */
     protected boolean poll() {
         return false;
     }
@@ -129,7 +132,8 @@ public class SocketListener<C extends SocketGroupChannel> {
     private void receive(SocketChannel socket) throws IOException {
         String address = String.valueOf(socket.getRemoteAddress());
         if (handshakes.size() >= PENDING_HANDSHAKE_LIMIT) {
-            // A member needs some milliseconds. If this refused new connections, silent ones could keep it out.
+            // Evict the oldest pending handshake instead of refusing the new connection. A real member needs only a few
+            // milliseconds, and idle connections could otherwise lock it out.
             handshakes.stream().filter(each -> !each.isDone()).findFirst().ifPresent(SocketInboundHandshake::evict);
         }
         Connection connection = new Connection(socket);

@@ -18,7 +18,10 @@ import org.consort.links.handshake.OutboundHandshake;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.jspecify.annotations.Nullable;
 
-/** Dials a node with a {@link Connection}. A subclass makes a link of it. */
+/**
+ * The dialling side of the handshake for a transport that uses a {@link Connection}. A subclass creates the link from
+ * the accepted connection.
+ */
 public abstract class SocketOutboundHandshake extends OutboundHandshake implements Connection.Listener {
 
     private final SelectorEventLoop loop;
@@ -31,7 +34,7 @@ public abstract class SocketOutboundHandshake extends OutboundHandshake implemen
         this.loop = loop;
     }
 
-    /** Creates a link that is not started. It gets the connection's events from now on. */
+    /** Creates a link, without starting it. The link receives the connection's events from now on. */
     protected abstract SocketOutboundLink link(DialledSocket dialled, OutboundLink.Owner owner);
 
     /** The maximum length of a request with its padding. Only requests over IP are padded. */
@@ -103,7 +106,10 @@ public abstract class SocketOutboundHandshake extends OutboundHandshake implemen
         }
     }
 
-    /** The connection passes the rest to its next listener. */
+    /**
+     * Hands over the connection. The bytes in {@code rest} are not needed here, because the connection itself passes
+     * them to its next listener.
+     */
     @Override
     protected final DialedConnection accepted(HandshakeResponse response, ByteBuffer rest) {
         Connection met = connection();

@@ -4,7 +4,10 @@ import java.util.Optional;
 import org.consort.links.OutboundLink;
 import org.consort.spi.transport.LinkAuthenticator;
 
-/** A link to another member, on the connection that this node has dialled. A subclass sends the frames. */
+/**
+ * The base class for an outgoing link, which runs on the connection that this node has dialled. A subclass sends the
+ * frames.
+ */
 public abstract class SocketOutboundLink implements OutboundLink, Connection.Listener {
 
     /** The link's connection. */
@@ -27,13 +30,13 @@ public abstract class SocketOutboundLink implements OutboundLink, Connection.Lis
         return exchange;
     }
 
-    /** Reports the link as up. Override it if the link needs more than its connection. */
+    /** Reports the link as up. Override this method if the link has to set up more than its connection. */
     @Override
     public void begin() {
         owner.established(this);
     }
 
-    /** Closes the connection. Override it if the link holds more than that. */
+    /** Closes the connection. Override this method if the link holds other resources. */
     @Override
     public void drop() {
         connection.close();

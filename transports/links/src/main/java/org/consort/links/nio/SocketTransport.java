@@ -20,7 +20,7 @@ public abstract class SocketTransport<C extends SocketGroupChannel, L extends Se
     private final String name;
     private volatile Optional<SocketListener<C>> listener = Optional.empty();
 
-    /** Takes the parameters of {@link LinkTransport}'s constructor. */
+    /** Creates a transport. The parameters are the same as for the constructor of {@link LinkTransport}. */
     protected SocketTransport(
             LinkSettings settings, HandshakeFraming framing, TransportCounters counters, String name, int loops) {
         super(settings, framing, counters, name, loops);

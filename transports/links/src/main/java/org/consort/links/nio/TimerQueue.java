@@ -3,7 +3,7 @@ package org.consort.links.nio;
 import java.util.PriorityQueue;
 import org.consort.links.LinkEventLoop;
 
-/** Scheduled tasks, the earliest first. */
+/** A priority queue of an event loop's scheduled tasks, ordered by their due time. */
 final class TimerQueue {
 
     /** A task that runs once. */
@@ -51,7 +51,7 @@ final class TimerQueue {
         return true;
     }
 
-    /** When the next task is due; {@code nowNanos + most} if that is earlier. */
+    /** Returns the time at which the next task is due, but no later than {@code nowNanos + most}. */
     long next(long nowNanos, long most) {
         Timer first = waiting.peek();
         return first == null ? nowNanos + most : Math.min(first.atNanos - nowNanos, most) + nowNanos;

@@ -3,8 +3,8 @@
  * transport only adds its addresses and its links. Aeron's control connections use this package, and so does the
  * template in {@code docs/templates/transport}.
  *
- * <p>Read {@link org.consort.links.nio.SocketTransport} first. Classes that do not mention threads belong to the event
- * loop of their group.
+ * <p>Read {@link org.consort.links.nio.SocketTransport} first. Classes that do not mention threads must be used only on
+ * the event loop of their group.
  */
 @NullMarked
 package org.consort.links.nio;

@@ -8,7 +8,10 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.consort.links.LoopThreads;
 
-/** The event loops that the groups are distributed over. Each starts when it gets its first group. Thread-safe. */
+/**
+ * The event loops that the groups are distributed over. Each loop is started when its first group is assigned to it.
+ * Thread-safe.
+ */
 final class EventLoopPool<L> {
 
     private static final class Entry<L> {
@@ -32,7 +35,8 @@ final class EventLoopPool<L> {
     }
 
     /**
-     * A loop without groups, which is started if the limit allows one more; otherwise the loop with the fewest groups.
+     * Assigns an event loop to a new group. Returns an unused loop, and starts one if necessary and the limit allows
+     * it. Otherwise returns the loop with the fewest groups.
      *
      * @param start see {@link LinkTransport#startLoop}
      */
@@ -53,7 +57,7 @@ final class EventLoopPool<L> {
         entries.stream().filter(entry -> entry.loop.equals(loop)).forEach(entry -> entry.groups--);
     }
 
-    /** Forgets a loop whose thread hangs. Its connections stay open. */
+    /** Removes a loop whose thread hangs from the pool. Its connections stay open. */
     synchronized void retire(L hung) {
         entries.removeIf(entry -> entry.loop.equals(hung));
     }

@@ -22,7 +22,7 @@ public abstract class LinkChannel extends GroupChannel {
         this.transport = context.transport;
     }
 
-    /** Creates an attempt, which is not started yet. */
+    /** Creates a connection attempt, without starting it. */
     protected abstract DialAttempt dial(OutboundHandshake.Target target, DialAttempt.Outcome outcome);
 
     /** The numbers that the transport adds to a request for a link; see {@link HandshakeRequest#extension}. */
@@ -30,7 +30,7 @@ public abstract class LinkChannel extends GroupChannel {
         return List.of();
     }
 
-    /** What a handshake needs from the transport. Callable from any thread. */
+    /** Returns the transport's context for handshakes. May be called from any thread. */
     protected final HandshakeContext<?> transport() {
         return transport;
     }

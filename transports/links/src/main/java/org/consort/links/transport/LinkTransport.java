@@ -41,7 +41,7 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
     /**
      * Creates a transport that has no thread yet.
      *
-     * @param name the beginning of its threads' names
+     * @param name the prefix for the names of its threads
      * @param loops the maximum number of event loops
      */
     protected LinkTransport(
@@ -57,21 +57,24 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
     /**
      * Starts an event loop.
      *
-     * @param name for its thread, which must run as {@link ThreadRole#EVENT_LOOP}
-     * @param started must get that thread, so that {@link #close} can wait for it
+     * @param name the name for the loop's thread, which must run as {@link ThreadRole#EVENT_LOOP}
+     * @param started must be called with that thread, so that {@link #close} can wait for it
      */
     protected abstract L startLoop(String name, Consumer<Thread> started);
 
-    /** Makes an event loop end. Must not wait for that. */
+    /** Asks an event loop to stop. Must not wait for the loop to end. */
     protected abstract void stopLoop(L loop);
 
     /** Creates a group's channel on this loop. Pass the context to {@link LinkChannel}. */
     protected abstract C newChannel(ChannelRequest request, ChannelHandler handler, L loop, ChannelContext context);
 
-    /** Stops listening. All peers have been told, so none of them takes that for a crash. */
+    /**
+     * Stops listening. All peers have already been sent a goodbye message, so none of them mistakes the closed port for
+     * a crash.
+     */
     protected abstract void closeListener();
 
-    /** The loops have ended, so what they have used can be released. */
+    /** Called when all event loops have ended, so that the resources that they have used can be released. */
     protected void onClosed() {}
 
     /** Adds the statistics that only this type of transport has. */

@@ -1,9 +1,9 @@
 /**
- * The base classes of a transport and of its channels. They join the rules for links in {@link org.consort.links} with
- * the {@linkplain org.consort.links.handshake handshake}.
+ * The base classes of a transport and of its channels. They combine the rules for links in {@link org.consort.links}
+ * with the {@linkplain org.consort.links.handshake handshake}.
  *
- * <p>Read {@link org.consort.links.transport.LinkTransport} first. Classes that do not mention threads belong to the
- * event loop of their group.
+ * <p>Read {@link org.consort.links.transport.LinkTransport} first. Classes that do not mention threads must be used
+ * only on the event loop of their group.
  */
 @NullMarked
 package org.consort.links.transport;

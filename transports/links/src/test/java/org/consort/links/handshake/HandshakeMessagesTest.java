@@ -64,7 +64,7 @@ class HandshakeMessagesTest {
 
     @Test
     void handshake_padding_is_the_mtu_capped_by_the_limit_and_is_omitted_on_loopback() throws UnknownHostException {
-        // No interface has this address, so the MTU is that of Ethernet.
+        // No local interface has this address, so the Ethernet MTU is assumed.
         InetAddress unknown = InetAddress.getByAddress(new byte[] {(byte) 203, 0, 113, 77});
         assertEquals(1500, HandshakePadding.from(unknown, Integer.MAX_VALUE).orElseThrow().length);
         assertEquals(1200, HandshakePadding.from(unknown, 1200).orElseThrow().length);

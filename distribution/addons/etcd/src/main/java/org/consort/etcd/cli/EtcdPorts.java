@@ -18,14 +18,17 @@ import org.consort.launcher.sandbox.SandboxMember;
 /**
  * Makes a sandbox serve etcd clients, for {@code consort etcd}.
  *
- * @param ports one for each member
+ * @param ports the etcd port of each member
  */
 record EtcdPorts(List<Integer> ports) implements FrontEnd {
 
     private static final String FILE = "org.consort.etcd";
     private static final String DEFAULT_PORTS = "2379,22379,32379";
 
-    /** The ports of the option {@code --ports}, or those that the members already have, or the usual ones. */
+    /**
+     * Returns the ports from the option {@code --ports} if it is given, otherwise the ports of the existing members, or
+     * the default ports if there are no members yet.
+     */
     static EtcdPorts of(Optional<String> option, List<SandboxMember> existing) throws IOException {
         List<String> known = new ArrayList<>();
         for (SandboxMember member : existing) {
@@ -51,7 +54,10 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
         return new EtcdPorts(words.stream().map(Integer::valueOf).toList());
     }
 
-    /** A new home in place of a deleted one would vote without the promises that the old one has made. */
+    /**
+     * Checks that the home of every static member still exists. A new home that replaced a deleted one would vote
+     * without knowing the promises that the old member has made.
+     */
     private static void checkComplete(List<SandboxMember> existing) throws IOException {
         for (SandboxMember member : existing) {
             for (String name : member.etc()
@@ -68,7 +74,10 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
         }
     }
 
-    /** Clients expect exactly these ports, so no other one can take the place of one that is in use. */
+    /**
+     * Checks that the ports of the stopped members are free. Clients expect exactly these ports, so a port that is in
+     * use cannot be replaced with another.
+     */
     @Override
     public void checkFree(List<SandboxMember> members) throws IOException {
         for (int i = 0; i < members.size(); i++) {
@@ -84,7 +93,10 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
         }
     }
 
-    /** Gives a new member its port, and etcd's guarantees: a write is on the disks of a majority of all members. */
+    /**
+     * Configures a new member with its etcd port and with etcd's durability guarantee: an acknowledged write is on the
+     * disks of a majority of all members.
+     */
     @Override
     public void configure(SandboxMember member, List<SandboxMember> members) throws IOException {
         String names =
@@ -119,7 +131,7 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
         try {
             return !new ApiClient("127.0.0.1:" + port).get("/health").isEmpty();
         } catch (IOException e) {
-            // Not open yet.
+            // The port is not open yet.
             return false;
         }
     }

@@ -20,7 +20,7 @@ public record BundleArtifact(String id, String sha256, int sizeBytes) {
     /**
      * Checks the values.
      *
-     * @throws IllegalArgumentException if one is invalid
+     * @throws IllegalArgumentException if a value is invalid
      */
     public BundleArtifact {
         checkCoordinates(id);

@@ -4,18 +4,18 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A change of a group's features, in progress or in the history. It is the same at all members.
+ * A change of a group's features, either in progress or in the history. All members see the same value.
  *
- * @param id the index of the log entry that began it
- * @param action what it does
+ * @param id the index of the log entry that began the deployment
+ * @param action what the deployment does
  * @param feature the ID of the new version, or of the feature that is removed; for a restore, the names of the features
- * @param submitter the name of the member that submitted it
- * @param time when it was requested, by the submitter's clock
- * @param dryRun whether it only resolves the bundles
- * @param phase its current phase
- * @param transferredBytes how much of {@code totalBytes} is in the log
- * @param totalBytes the size of the bundles that the group lacked
- * @param reason why it is rolled back, or why a dry run failed, as a message for operators; otherwise empty
+ * @param submitter the name of the member that submitted the deployment
+ * @param time when the deployment was requested, by the submitter's clock
+ * @param dryRun whether the deployment only resolves the bundles, without changing anything
+ * @param phase the current phase
+ * @param transferredBytes how many of the {@code totalBytes} have been written to the log
+ * @param totalBytes the total size of the bundles that the group did not have yet
+ * @param reason why the deployment is rolled back, or why a dry run failed, as a message for operators; otherwise empty
  * @param members the members that take part, oldest first; empty during the transfer
  */
 public record Deployment(
@@ -40,7 +40,7 @@ public record Deployment(
         /** Removes a feature. */
         REMOVE,
         /**
-         * Brings back the features that a node has on disk, after the group has lost them. Nodes submit this
+         * Reinstalls the features that a node has on disk, after the group has lost them. Nodes submit this action
          * automatically.
          */
         RESTORE
@@ -48,48 +48,53 @@ public record Deployment(
 
     /** The phases of a deployment, in order. */
     public enum Phase {
-        /** The bundles travel through the log. */
+        /** The bundles are being sent to the members through the log. */
         TRANSFERRING,
-        /** Members store, verify and resolve the bundles. Nothing that runs has changed. */
+        /**
+         * Members store, verify and resolve the bundles. The running bundles and configurations are not changed yet.
+         */
         INSTALLING,
-        /** The first decision was taken: installed everywhere. Members start the new version, and check its health. */
+        /**
+         * The group has decided that all members have installed the bundles (the first decision). Members start the new
+         * version, and check its health.
+         */
         STARTING,
         /**
-         * The second decision was taken: healthy everywhere. Members record it on disk, and delete the previous
-         * version.
+         * The group has decided that the new version is healthy at all members (the second decision). Members record
+         * the version on disk, and delete the previous version.
          */
         COMMITTING,
         /** The deployment has failed, or a dry run has ended. Members return to the previous version. */
         ROLLING_BACK,
-        /** Final: the group runs the new version. */
+        /** The deployment has ended, and the group runs the new version. */
         COMMITTED,
-        /** Final: the group runs the previous version. A dry run always ends here. */
+        /** The deployment has ended, and the group runs the previous version. A dry run always ends in this phase. */
         ROLLED_BACK
     }
 
-    /** A member's progress at the time of the decision. */
+    /** How far a member had progressed when the group decided to commit or roll back. */
     public enum Step {
-        /** It has not installed the bundles. */
+        /** The member has not installed the bundles yet. */
         WAITING,
-        /** It has installed the bundles. If the change does not concern this member, it has only stored them. */
+        /** The member has installed the bundles. If the change does not affect this member, it has only stored them. */
         INSTALLED,
-        /** It is starting the new version, or was when another member failed. */
+        /** The member is starting the new version, or was starting it when another member failed. */
         STARTING,
-        /** It has started the new version, and found it healthy. */
+        /** The member has started the new version, and found it healthy. */
         HEALTHY,
-        /** It has reported a failure, or has not answered in time. */
+        /** The member has reported a failure, or has not answered in time. */
         FAILED,
-        /** It has left the group, and carries out the decision when it returns. */
+        /** The member has left the group. It applies the commit or rollback when it rejoins. */
         LEFT
     }
 
     /**
-     * One member's part in a deployment.
+     * The result of a deployment at one member.
      *
      * @param member the member's name
-     * @param step its progress at the time of the decision
-     * @param problem why it failed, or why it has not carried out the decision, as a message for operators; otherwise
-     *     empty
+     * @param step how far the member had progressed when the group decided to commit or roll back
+     * @param problem why the member failed, or why it has not applied the commit or rollback, as a message for
+     *     operators; otherwise empty
      */
     public record MemberResult(String member, Step step, String problem) {}
 
@@ -99,7 +104,8 @@ public record Deployment(
     }
 
     /**
-     * Whether the deployment was committed or, for a dry run, resolved at all members. False while it is in progress.
+     * Returns true if the deployment was committed or, for a dry run, if the bundles resolved at all members. Returns
+     * false while the deployment is in progress.
      */
     public boolean succeeded() {
         return phase == Phase.COMMITTED || (phase == Phase.ROLLED_BACK && dryRun && reason.isEmpty());

@@ -21,19 +21,19 @@ public final class FeatureArchive {
     }
 
     /**
-     * Starts an archive. Members read the document when they install the feature, and refuse it if its ID or bundles
-     * differ from the archive's.
+     * Returns a builder for the feature with this ID and JSON document. Members read the document when they install the
+     * feature, and reject it if its ID or bundles differ from the archive's.
      */
     public static Builder builder(String id, String json) {
         return new Builder(id, json);
     }
 
-    /** The feature, for all members. */
+    /** Returns the feature's definition, which selects all members. */
     public FeatureDefinition definition() {
         return definition;
     }
 
-    /** A read-only view of the jar with this digest. */
+    /** Returns a read-only view of the jar with this digest, if the archive contains it. */
     public Optional<ByteBuffer> jar(String sha256) {
         return Optional.ofNullable(jars.get(sha256))
                 .map(jar -> ByteBuffer.wrap(jar).asReadOnlyBuffer());
@@ -53,9 +53,9 @@ public final class FeatureArchive {
         }
 
         /**
-         * Adds the next bundle of the document.
+         * Adds a bundle. Bundles must be added in the order in which the feature's document lists them.
          *
-         * @param jar copied
+         * @param jar the contents of the bundle's jar; the array is copied
          * @throws IllegalArgumentException if the ID is invalid, or the jar is empty or too large
          */
         public Builder bundle(String bundleId, byte[] jar) {

@@ -66,8 +66,8 @@ public final class FeatureChange {
     }
 
     /**
-     * Selects the members that run the feature, including later joiners. By default, an installation selects all
-     * members, and an update keeps the previous condition.
+     * Selects the members that run the feature, including members that join later. By default, an installation selects
+     * all members, and an update keeps the previous condition.
      *
      * @param condition a {@link Condition} such as {@code role=worker}, or an empty string for all members
      * @throws IllegalArgumentException if the condition is invalid, or this is a removal
@@ -84,7 +84,7 @@ public final class FeatureChange {
         return new FeatureChange(action, name, archive, Optional.of(condition), timeout, dryRun, time);
     }
 
-    /** The condition, if one was given. */
+    /** Returns the condition that selects the members, if one was set. */
     public Optional<String> where() {
         return where;
     }
@@ -101,7 +101,7 @@ public final class FeatureChange {
         return new FeatureChange(action, name, archive, where, limit, dryRun, time);
     }
 
-    /** How long each member may take to start the feature and become healthy. */
+    /** Returns how long each member may take to start the feature and become healthy. */
     public Duration timeout() {
         return timeout;
     }
@@ -114,27 +114,30 @@ public final class FeatureChange {
         return new FeatureChange(action, name, archive, where, timeout, true, time);
     }
 
-    /** Whether this is a dry run. */
+    /** Returns true if this change is a dry run. */
     public boolean isDryRun() {
         return dryRun;
     }
 
-    /** What the change does; never {@link Deployment.Action#RESTORE}. */
+    /** Returns what the change does. The action is never {@link Deployment.Action#RESTORE}. */
     public Deployment.Action action() {
         return action;
     }
 
-    /** The feature's {@linkplain FeatureDefinition#name name}. */
+    /** Returns the feature's {@linkplain FeatureDefinition#name name}. */
     public String name() {
         return name;
     }
 
-    /** The new version; empty for a removal. */
+    /** Returns the new version of the feature; empty for a removal. */
     public Optional<FeatureArchive> archive() {
         return archive;
     }
 
-    /** When this change was created, by this machine's clock. The history shows it. */
+    /**
+     * Returns the time at which this change was created, by this machine's clock. The deployment history shows this
+     * time.
+     */
     public Instant time() {
         return time;
     }

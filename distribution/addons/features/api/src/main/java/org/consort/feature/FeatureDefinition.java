@@ -12,8 +12,9 @@ import org.consort.control.Condition;
  * @param json the feature's document, at most {@link #MAX_JSON_CHARS} characters
  * @param bundles the bundles of the document, in its order; at most {@link #MAX_BUNDLES}
  * @param where a {@link Condition} that selects the members; empty for all members
- * @param submitter the name of the member at which this version was submitted, as the log records it; empty before
- *     that, and in the copy that a node stores of a feature whose signature it can't verify
+ * @param submitter the name of the member at which this version was submitted, as recorded in the log. It is empty
+ *     until the version is submitted. It is also empty in a node's stored copy of a feature whose signature that node
+ *     cannot verify
  */
 public record FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where, String submitter) {
 
@@ -28,7 +29,7 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
     /**
      * Checks the values, and copies the list.
      *
-     * @throws IllegalArgumentException if one is invalid
+     * @throws IllegalArgumentException if a value is invalid
      */
     public FeatureDefinition {
         bundles = List.copyOf(bundles);
@@ -48,22 +49,22 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
         this(id, json, bundles, where, "");
     }
 
-    /** The artifact ID. A group has at most one feature of each name. */
+    /** Returns the feature's name, which is the artifact ID in its ID. A group has at most one feature of each name. */
     public String name() {
         return id.split(":", -1)[1];
     }
 
-    /** The version in the ID. */
+    /** Returns the version part of the feature's ID. */
     public String version() {
         return id.substring(id.lastIndexOf(':') + 1);
     }
 
-    /** Whether this member runs the feature. */
+    /** Returns true if the given member is selected to run the feature. */
     public boolean selects(Member member) {
         return where.isEmpty() || Condition.parse(where).matches(member);
     }
 
-    /** Returns the same feature for other members. */
+    /** Returns a copy of this feature with another condition for selecting the members. */
     public FeatureDefinition withWhere(String condition) {
         return new FeatureDefinition(id, json, bundles, condition, submitter);
     }

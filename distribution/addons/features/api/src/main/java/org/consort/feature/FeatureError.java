@@ -14,12 +14,12 @@ public enum FeatureError implements ErrorCode {
     NO_MEMBER_SELECTED,
     /**
      * The submitter is not in {@code security.operators}, or the group is unprotected and its configuration does not
-     * allow features.
+     * allow deploying features.
      */
     NOT_ALLOWED,
     /** The group would have too many features, or its bundles would be too large. */
     LIMIT,
-    /** The group has newer features than those that were to be restored. */
+    /** A restore was rejected, because the group already has a newer revision of the features. */
     OUTDATED,
     /** The request could not be decoded. */
     MALFORMED

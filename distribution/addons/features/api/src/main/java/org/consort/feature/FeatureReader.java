@@ -23,7 +23,7 @@ public interface FeatureReader {
      *
      * @param file a JSON document, or a ZIP file as in {@link #read(InputStream, Consumer)}
      * @param repositories Maven repositories to search before those of the node's configuration
-     * @param progress receives a line for operators before each download
+     * @param progress receives a progress message for operators before each download
      * @throws IOException if a file can't be read, a bundle is not found, or the feature is invalid; the message says
      *     what to correct
      */

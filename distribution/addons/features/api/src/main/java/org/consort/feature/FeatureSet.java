@@ -8,9 +8,10 @@ import org.consort.Member;
 /**
  * All features of a group.
  *
- * @param revision grows with each committed deployment. After the group is bootstrapped or forced, it continues from
- *     that time in milliseconds, so the greatest revision on any disk is the latest
- * @param features sorted by name
+ * @param revision a number that grows with each committed deployment. After the group is bootstrapped or forced, the
+ *     revision continues from the time of that event in milliseconds, so the greatest revision on any disk is always
+ *     the latest
+ * @param features the features, sorted by name
  */
 public record FeatureSet(long revision, List<FeatureDefinition> features) {
 
@@ -34,17 +35,17 @@ public record FeatureSet(long revision, List<FeatureDefinition> features) {
         }
     }
 
-    /** The feature of this name. */
+    /** Returns the feature with this name, if there is one. */
     public Optional<FeatureDefinition> get(String name) {
         return features.stream().filter(each -> each.name().equals(name)).findFirst();
     }
 
-    /** The features that this member runs. */
+    /** Returns the features that the given member is selected to run. */
     public List<FeatureDefinition> runBy(Member member) {
         return features.stream().filter(each -> each.selects(member)).toList();
     }
 
-    /** The bundles of all features. A bundle that several features contain appears several times. */
+    /** Returns the bundles of all features. A bundle that several features contain appears several times. */
     public List<BundleArtifact> bundles() {
         return features.stream().flatMap(each -> each.bundles().stream()).toList();
     }

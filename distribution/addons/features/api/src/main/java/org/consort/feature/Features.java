@@ -14,13 +14,13 @@ import org.osgi.annotation.versioning.ProviderType;
  * Deployment result = group.get(Features.class).submit(FeatureChange.install(shop)).join();
  * }</pre>
  *
- * <p>A deployment takes two decisions, and the log records both. First, every member stores and resolves the bundles.
- * Then the members start them, and check their health. If either step fails anywhere, all members return to the
- * previous version. A group runs one deployment at a time.
+ * <p>A deployment has two steps, and the log records the group's decision after each. First, every member stores and
+ * resolves the bundles. Then the members start them, and check their health. If either step fails anywhere, all members
+ * return to the previous version. A group runs one deployment at a time.
  *
- * <p>Only members with an OSGi framework take part. A member that is absent carries out the decision when it returns,
+ * <p>Only members with an OSGi framework take part. A member that is absent applies the decision when it rejoins,
  * before it is {@linkplain #whyNotReady ready}. Get this object with {@code group.get(Features.class)}. No method
- * blocks. The queries show this member's replica, and are empty before the node has joined.
+ * blocks. The queries read this member's replica, and return empty results before the node has joined.
  */
 @ProviderType
 public interface Features {
@@ -31,10 +31,10 @@ public interface Features {
     }
 
     /**
-     * Submits a change. Bundles that the group lacks are sent through its log. After that, the deployment no longer
-     * depends on this member. Cancelling the future does not stop the deployment.
+     * Submits a change. Bundles that the group lacks are sent through its log. Once they are sent, the deployment no
+     * longer depends on this member. Cancelling the future does not stop the deployment.
      *
-     * @param progress receives the deployment on the group's callback thread, each time that it has advanced
+     * @param progress receives the deployment on the group's callback thread, each time the deployment makes progress
      * @return the deployment, when the members have carried out the decision. <b>The decision may be a rollback</b>, so
      *     check {@link Deployment#succeeded}. Fails with {@link org.consort.RejectedException} and a
      *     {@link FeatureError}, or with {@link org.consort.NotExecutedException}, if the deployment did not begin.
@@ -43,26 +43,26 @@ public interface Features {
      */
     CompletableFuture<Deployment> submit(FeatureChange change, Consumer<Deployment> progress);
 
-    /** The features that the group has decided to run. */
+    /** Returns the features that the group has decided to run. */
     FeatureSet installed();
 
-    /** The deployment that is in progress, if any. */
+    /** Returns the deployment that is in progress, if any. */
     Optional<Deployment> current();
 
-    /** The last 256 deployments that have ended, oldest first. Dry runs are not recorded. */
+    /** Returns the last 256 deployments that have ended, oldest first. Dry runs are not recorded. */
     List<Deployment> history();
 
     /**
-     * The members that take part in deployments, oldest first. A joiner appears when it has tried to start the group's
-     * features.
+     * Returns the members that take part in deployments, oldest first. A joining member is listed once it has tried to
+     * start the group's features.
      */
     List<MemberStatus> members();
 
     /**
-     * Explains why this node does not run the group's features, as a message for operators. Empty if it does. A node is
-     * ready once it has started the features after joining, and stays ready during deployments. It is not ready while
-     * it can't carry out a decision, and tries again every few seconds. A node without an OSGi framework is never
-     * ready.
+     * Returns a message for operators that explains why this node does not run the group's features, or an empty result
+     * if it runs them. A node is ready once it has started the features after joining, and stays ready during
+     * deployments. It is not ready while it cannot apply a commit or rollback, which it retries every few seconds. A
+     * node without an OSGi framework is never ready.
      */
     Optional<String> whyNotReady();
 }

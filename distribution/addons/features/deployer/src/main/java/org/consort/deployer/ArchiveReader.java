@@ -34,18 +34,18 @@ public final class ArchiveReader implements FeatureReader {
 
     private static final String DOCUMENT = "feature.json";
 
-    /** Names a document in messages if the name of its file is unknown. */
+    /** The name that error messages use for a document whose file name is unknown. */
     private static final String UNNAMED = "the document";
 
     private static final int MAX_JSON_BYTES = 3 * FeatureDefinition.MAX_JSON_CHARS;
     private static final int MAX_ZIP_ENTRIES = 4 * FeatureDefinition.MAX_BUNDLES;
 
-    /** The files next to a document. */
+    /** Reads the files in the folder or ZIP file that contains a feature's document. */
     private interface Folder {
         Optional<byte[]> read(String path) throws IOException;
     }
 
-    /** The repositories of the node's configuration. */
+    /** Provides the Maven repositories from the node's configuration. */
     interface Repositories {
         List<URI> list() throws IOException;
     }
@@ -167,7 +167,7 @@ public final class ArchiveReader implements FeatureReader {
                         missing + ", and it is not in the repositories " + maven + ". Check its coordinates"));
     }
 
-    /** The stream is not closed, because it belongs to the caller. */
+    /** Reads all entries of a ZIP file into memory. Does not close the stream, which belongs to the caller. */
     private Map<String, byte[]> unzip(InputStream in) throws IOException {
         Map<String, byte[]> files = new HashMap<>();
         ZipInputStream zip = new ZipInputStream(in);

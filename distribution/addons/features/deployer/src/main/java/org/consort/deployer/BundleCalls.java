@@ -14,10 +14,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the code of features, each call on a thread of its own. A call is interrupted at its deadline. If it still does
- * not return, its thread is abandoned, and its bundle is quarantined until it does. Felix holds that bundle's lock
- * during the call, so any other operation on the bundle would block, and a refresh would do so while holding the lock
- * of the whole framework.
+ * Runs the code of features, each call on a separate thread. A call is interrupted at its deadline. If the call still
+ * does not return, its thread is abandoned, and its bundle is quarantined until the call returns. The quarantine is
+ * needed because Felix holds the bundle's lock during the call: any other operation on the bundle would block, and a
+ * refresh would block while holding the lock of the whole framework.
  */
 final class BundleCalls {
 
@@ -27,7 +27,7 @@ final class BundleCalls {
     private final Set<Bundle> quarantined = ConcurrentHashMap.newKeySet();
     private final Runnable onRelease;
 
-    /** Calls the listener when a bundle has left the quarantine, on any thread. */
+    /** Creates an instance that calls {@code onRelease}, on any thread, whenever a bundle leaves the quarantine. */
     BundleCalls(Runnable onRelease) {
         this.onRelease = onRelease;
     }
@@ -41,8 +41,8 @@ final class BundleCalls {
     }
 
     /**
-     * Starts a bundle until the framework stops. Ignores a lazy activation policy, so that a failing activator fails
-     * the deployment.
+     * Starts a bundle transiently, so that it is not started again after the framework restarts. Ignores a lazy
+     * activation policy, so that a failing activator fails the deployment.
      */
     void start(Bundle bundle, Deadline deadline) {
         change(bundle, "start", deadline, () -> {
@@ -58,7 +58,10 @@ final class BundleCalls {
         });
     }
 
-    /** Calls code that holds no lock of the framework, such as a health check. */
+    /**
+     * Runs code that holds no framework lock, such as a health check, on a separate thread, and interrupts it at the
+     * deadline.
+     */
     static <T> T call(String what, Deadline deadline, Callable<T> code) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Thread thread = spawn(code, result);

@@ -14,17 +14,17 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.Version;
 
 /**
- * A stored jar, and what its manifest says.
+ * A stored jar, with the relevant headers of its manifest.
  *
- * @param name its symbolic name
- * @param runsCode whether it has an activator or components
+ * @param name the bundle's symbolic name
+ * @param runsCode whether the bundle has an activator or components
  */
 record BundleJar(BundleArtifact artifact, Path file, String name, Version version, boolean runsCode) {
 
     private static final String CONSORT = "consort-";
     private static final String COMPONENTS = "Service-Component";
 
-    /** Reads the manifest, and refuses a jar that can't be a bundle of a feature. */
+    /** Reads the jar's manifest, and rejects a jar that cannot be used as a bundle of a feature. */
     static BundleJar read(BundleArtifact artifact, Path file) {
         try (JarFile jar = new JarFile(file.toFile(), false)) {
             Attributes headers = Objects.requireNonNullElse(jar.getManifest(), new Manifest())
@@ -35,7 +35,7 @@ record BundleJar(BundleArtifact artifact, Path file, String name, Version versio
                 throw new DeploymentException(artifact.id()
                         + " is not an OSGi bundle, because it has no Bundle-SymbolicName: build or wrap it with bnd");
             } else if (host.matches("\\s*\"?(system\\.bundle|org\\.apache\\.felix\\.framework)\"?\\s*(;.*)?")) {
-                // Felix attaches an extension when it is installed, and only a restart removes it.
+                // Felix attaches a framework extension as soon as it is installed, and only a restart removes it.
                 throw new DeploymentException("bundle " + artifact.id()
                         + " extends the framework, which a feature can't do: put it into deploy/ at each node");
             }
@@ -51,8 +51,8 @@ record BundleJar(BundleArtifact artifact, Path file, String name, Version versio
     }
 
     /**
-     * Returns whether the container has this very bundle, whose copy is then used. Throws if the jar conflicts with one
-     * of its bundles.
+     * Returns true if the container already has a bundle with the same name and version, in which case the container's
+     * copy is used. Throws if this jar conflicts with one of the container's bundles.
      */
     boolean isProvidedBy(List<Bundle> container) {
         boolean provided = false;

@@ -15,13 +15,13 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.resolver.Resolver;
 
-/** What the runtimes of all groups share: the framework, and its services. */
+/** The OSGi framework and its services, which the runtimes of all groups share. */
 record Container(
         BundleContext context, FeatureHooks hooks, ConfigurationAdmin admin, Health health, Resolver resolver) {
 
     /**
-     * The bundles that belong to no feature. Excludes the copies that the shell installs for a moment to check a file
-     * in deploy/.
+     * Returns the bundles that belong to no feature, except for the temporary copies that the shell installs to check a
+     * file in deploy/.
      */
     List<Bundle> bundles() {
         return Stream.of(context.getBundles())
@@ -30,7 +30,7 @@ record Container(
                 .toList();
     }
 
-    /** The folder of a group's features. */
+    /** Returns the folder in which a group's features are stored. */
     Path folder(String group) {
         String data = context.getProperty("consort.data");
         Path root = data == null ? DeployerSettings.home(context).resolve("data") : Path.of(data);
@@ -42,14 +42,15 @@ record Container(
     }
 
     /**
-     * Starts the bundles that the launcher defers, so that all members resolve against the same bundles. Afterwards,
-     * the files in etc/ and deploy/ have been read, too.
+     * Starts the bundles whose start the launcher defers, and waits for them, so that all members resolve features
+     * against the same bundles. When this method returns, the files in etc/ and deploy/ have also been read.
      */
     void awaitStarted(Deadline deadline) {
         try {
             for (ServiceReference<Runnable> reference :
                     context.getServiceReferences(Runnable.class, "(consort.start=late)")) {
-                // This wait is not passed on as an interrupt, which could leave the container half started.
+                // Start them on a separate thread that is not interrupted when this wait ends, because an interrupt
+                // could leave the container half started.
                 Runnable start = context.getService(reference);
                 CompletableFuture<Void> started = CompletableFuture.runAsync(start, Container::spawn);
                 context.ungetService(reference);

@@ -17,22 +17,26 @@ import org.consort.internal.FileTrees;
 import org.osgi.framework.Bundle;
 
 /**
- * Passes data areas on between the bundles of one group's features. Each version is a new bundle, and so is the same
- * version after a restart or a rejoin. In between, its area is in {@code features/GROUP/DIGEST-NAME} of the system
- * bundle's area. The launcher saves areas there too. Used on the thread of the group's tasks.
+ * Carries the OSGi data area of a feature's bundle over to the bundle that replaces it, within one group. The framework
+ * treats each version as a new bundle with an empty data area, and likewise the same version after a restart or a
+ * rejoin. While a bundle is not installed, its data is kept in {@code features/GROUP/DIGEST-NAME} in the system
+ * bundle's data area. The launcher also saves data areas there. Must be used on the thread of the group's tasks.
  */
 final class DataAreas {
 
     private final Path folder;
 
-    /** The bundles of the last commit, followed by those that were shown since. */
+    /** The bundles of the last commit, followed by the bundles that have been made visible since then. */
     private final Set<Bundle> inUse = new LinkedHashSet<>();
 
     DataAreas(Bundle system, String group) {
         this.folder = system.getDataFile("features").toPath().resolve(group);
     }
 
-    /** Gives each new bundle a copy of its stopped predecessor's area, so a rollback finds the original. */
+    /**
+     * Copies the data area of each new bundle's stopped predecessor to the new bundle. The area is copied rather than
+     * moved, so that a rollback finds the original.
+     */
     void inherit(List<Bundle> target) {
         inUse.removeIf(each -> each.getState() == Bundle.UNINSTALLED);
         for (Bundle next : target) {
@@ -65,20 +69,21 @@ final class DataAreas {
                         .min(Comparator.comparingLong(old -> old.toFile().lastModified())));
     }
 
-    /** These bundles are committed, so their predecessors are not needed any more. */
+    /** Deletes the saved data areas of the committed bundles' predecessors, which are no longer needed. */
     void retain(List<Bundle> committed) throws IOException {
         inUse.retainAll(committed);
         Path trash = folder.resolve("trash");
         FileTrees.delete(trash);
         for (Bundle bundle : inUse) {
             for (Path old : savedVersions(bundle)) {
-                // A crash must not leave a part of it.
+                // Rename the area before deleting it, so that a crash cannot leave a partly deleted area under its old
+                // name.
                 FileTrees.delete(Files.move(old, trash));
             }
         }
     }
 
-    /** Saves the areas of the stopped bundles before they are uninstalled. */
+    /** Saves the data areas of the stopped bundles before they are uninstalled. */
     void save() throws IOException {
         for (Bundle bundle : inUse) {
             if (!Files.exists(saved(bundle))) {
@@ -108,7 +113,7 @@ final class DataAreas {
         }
     }
 
-    /** The copy appears completely or not at all. */
+    /** Copies a directory tree atomically: the copy appears either completely or not at all. */
     private static void copy(Path from, Path to) throws IOException {
         Path temporary = to.resolveSibling("data.tmp");
         FileTrees.delete(temporary);

@@ -12,14 +12,15 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Limits the waits of a task: they end at its timeout, or when it is cancelled. */
+/** Limits how long a task waits. Each wait ends when the task's timeout expires or the task is cancelled. */
 final class Deadline {
 
     private static final Logger LOG = LoggerFactory.getLogger(Deadline.class);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**
-     * A step that begins just before the deadline still gets this long, so that it is not mistaken for one that blocks.
+     * The minimum time to wait for a step, so that a step that begins just before the deadline is not mistaken for a
+     * blocked one.
      */
     private static final long MIN_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -29,35 +30,43 @@ final class Deadline {
     private final long endNanos;
     private final CompletableFuture<?> task;
 
-    /** Starts the clock. The task is cancelled when its future completes. */
+    /**
+     * Creates a deadline that expires after the timeout. The task counts as cancelled as soon as its future completes.
+     */
     Deadline(Duration timeout, CompletableFuture<?> task) {
         this.endNanos = System.nanoTime() + timeout.toNanos();
         this.task = task;
     }
 
-    /** A deadline that can't be cancelled. */
+    /** Returns a deadline that expires after the timeout and cannot be cancelled. */
     static Deadline after(Duration timeout) {
         return new Deadline(timeout, new CompletableFuture<>());
     }
 
-    /** A deadline after half of the remaining time, for a step whose failure must leave time for the next ones. */
+    /**
+     * Returns a deadline that expires after half of the remaining time. It is used for a step that must leave time for
+     * the following steps even if it times out.
+     */
     Deadline half() {
         return new Deadline(Duration.ofNanos(remainingNanos() / 2), task);
     }
 
-    /** A deadline that is this much later. */
+    /** Returns a deadline that expires {@code extra} later than this one. */
     Deadline plus(Duration extra) {
         return new Deadline(extra.plusNanos(remainingNanos()), task);
     }
 
-    /** Throws if the task must not begin another step. */
+    /** Throws if the deadline has expired or the task was cancelled, so that the given step does not begin. */
     void check(String step) {
         if (isOver()) {
             throw new DeploymentException("there was no time left to " + step + ": use a longer timeout");
         }
     }
 
-    /** Waits for a step, and logs its progress. Returns whether it has completed, normally or not. */
+    /**
+     * Waits for a step until the deadline, and logs periodically while it waits. Returns true if the step has
+     * completed, normally or exceptionally.
+     */
     boolean await(CompletableFuture<?> step, String what) {
         long began = System.nanoTime();
         long limit = Math.max(remainingNanos(), MIN_WAIT_NANOS);
@@ -72,7 +81,9 @@ final class Deadline {
         return step.isDone();
     }
 
-    /** Repeats a check until it finds no problem. Throws the last problem at the deadline. */
+    /**
+     * Repeats a check until it reports no problem. At the deadline, throws an exception with the last reported problem.
+     */
     void poll(Supplier<Optional<String>> check) {
         long logged = System.nanoTime();
         long pauseMillis = MIN_POLL_MILLIS;
@@ -105,7 +116,8 @@ final class Deadline {
         } catch (TimeoutException e) {
             return false;
         } catch (InterruptedException e) {
-            // Felix interrupts a thread to break a deadlock. The flag would make the next task fail, too.
+            // Do not restore the interrupt flag. Felix interrupts a thread to break a deadlock, and the flag would make
+            // the next task fail, too.
             throw new DeploymentException("the deployer was interrupted", e);
         }
     }

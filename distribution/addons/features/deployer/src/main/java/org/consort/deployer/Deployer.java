@@ -34,7 +34,10 @@ public final class Deployer {
 
     private final Container container;
 
-    /** By group name. A runtime outlives its group, because it may still have quarantined bundles. */
+    /**
+     * The runtimes by group name. A runtime is kept after its group is gone, because it may still have quarantined
+     * bundles.
+     */
     private final Map<String, FrameworkRuntime> runtimes = new ConcurrentHashMap<>();
 
     private final Map<Group, Registration> attached = new ConcurrentHashMap<>();
@@ -50,7 +53,10 @@ public final class Deployer {
                 new Container(context, new FeatureHooks(context), admin, new Health(context, components), resolver);
     }
 
-    /** Keeps the features running when the settings change. Each task reads the current ones. */
+    /**
+     * Does nothing, so that the component and its features are not restarted when the settings change. Each task reads
+     * the current settings.
+     */
     @Modified
     public void modified() {}
 
@@ -70,7 +76,7 @@ public final class Deployer {
         attached.put(group, backend.attach(runtime));
     }
 
-    /** Stops a group's features, without waiting for them. */
+    /** Stops a group's features, without waiting until they have stopped. */
     public void removeGroup(Group group) {
         Registration registration = attached.remove(group);
         FrameworkRuntime runtime = runtimes.get(group.name());
@@ -80,7 +86,10 @@ public final class Deployer {
         }
     }
 
-    /** Stops all features, and waits for them, because the hooks must outlive them. */
+    /**
+     * Stops all features, and waits until they have stopped, because the framework hooks must stay registered while any
+     * feature runs.
+     */
     @Deactivate
     public void close() {
         attached.values().forEach(Registration::close);

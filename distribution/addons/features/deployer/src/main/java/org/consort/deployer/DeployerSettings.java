@@ -28,8 +28,8 @@ final class DeployerSettings {
     /**
      * Checks the names of the settings.
      *
-     * @param home the base of relative paths
-     * @throws IllegalArgumentException if one is unknown
+     * @param home the directory against which relative paths are resolved
+     * @throws IllegalArgumentException if a setting is unknown
      */
     DeployerSettings(Map<String, Object> values, Path home) {
         Map<String, String> texts = new HashMap<>();
@@ -40,8 +40,8 @@ final class DeployerSettings {
     }
 
     /**
-     * Reads the current settings. Config Admin notifies components asynchronously, so a component's own copy could
-     * still lack the truststore when the first feature arrives.
+     * Reads the current settings directly from Config Admin. Config Admin notifies components asynchronously, so a
+     * component's own copy of the settings could still lack the truststore when the first feature arrives.
      */
     static DeployerSettings read(ConfigurationAdmin admin, BundleContext context) throws IOException {
         Map<String, Object> values = FeatureConfigurations.list(admin, "(service.pid=" + PID + ")").stream()
@@ -55,7 +55,7 @@ final class DeployerSettings {
         return Path.of(Objects.requireNonNullElse(context.getProperty("consort.home"), ""));
     }
 
-    /** The Maven repositories, in the order in which they are searched. */
+    /** Returns the Maven repositories, in the order in which they are searched. */
     List<URI> repositories() {
         if (!settings.values().containsKey("repositories")) {
             return List.of(
@@ -69,7 +69,7 @@ final class DeployerSettings {
                 .toList();
     }
 
-    /** The check of signatures, if a truststore is configured. */
+    /** Returns the verifier of jar signatures, if a truststore is configured. */
     Optional<JarSignatures> signatures() {
         String truststore = settings.text("truststore", "");
         String passwordFile = settings.text("password", "");

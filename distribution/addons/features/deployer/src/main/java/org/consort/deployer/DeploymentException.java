@@ -1,6 +1,6 @@
 package org.consort.deployer;
 
-/** A task has failed at this member. The message is for operators. */
+/** Thrown when a deployment task fails at this member. The message is meant for operators. */
 final class DeploymentException extends RuntimeException {
 
     private static final long serialVersionUID = 1;
@@ -14,7 +14,9 @@ final class DeploymentException extends RuntimeException {
         super(what + ": " + describe(cause), cause);
     }
 
-    /** Describes the root cause in one line. The exceptions around it come from the framework, and add nothing. */
+    /**
+     * Describes the root cause in one line. The wrapping exceptions come from the framework, and add no information.
+     */
     private static String describe(Throwable failure) {
         Throwable root = failure;
         for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {

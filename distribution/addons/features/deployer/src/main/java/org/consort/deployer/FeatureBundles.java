@@ -27,13 +27,18 @@ import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The bundles that one group's features have in the framework. Used on the thread of the group's tasks. */
+/**
+ * Manages the bundles of one group's features in the OSGi framework. Must be used on the thread of the group's tasks.
+ */
 final class FeatureBundles {
 
     private static final Logger LOG = LoggerFactory.getLogger(FeatureBundles.class);
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Each retry of a bundle that blocks forever costs a thread and a copy of the bundle. */
+    /**
+     * The maximum number of installed copies of one bundle. If a bundle blocks forever, each retry uses up another
+     * thread and another copy.
+     */
     private static final int MAX_COPIES = 4;
 
     private final BundleContext context;
@@ -43,12 +48,12 @@ final class FeatureBundles {
     private final BundleCalls calls;
 
     /**
-     * The usable bundles by digest. Any other bundle of the group is uninstalled as soon as no quarantined bundle
-     * depends on it.
+     * The usable bundles, by the digest of their jar. Any other bundle of the group is uninstalled as soon as no
+     * quarantined bundle depends on it.
      */
     private final Map<String, Bundle> installed = new HashMap<>();
 
-    /** The shown bundles, in the order in which they start. */
+    /** The bundles that are visible to the resolver, in the order in which they start. */
     private List<Bundle> visible = List.of();
 
     private final DataAreas data;
@@ -66,7 +71,10 @@ final class FeatureBundles {
         return (bundle.adapt(BundleRevision.class).getTypes() & BundleRevision.TYPE_FRAGMENT) != 0;
     }
 
-    /** Installs the jars that are not installed yet, as hidden bundles. Returns the bundles of all of them. */
+    /**
+     * Installs the jars that are not installed yet, as bundles that are hidden from the resolver. Returns the bundles
+     * of all given jars.
+     */
     List<Bundle> install(Collection<BundleJar> jars) {
         Set<Bundle> quarantined = calls.quarantined();
         installed.values().removeIf(each -> each.getState() == Bundle.UNINSTALLED || quarantined.contains(each));
@@ -92,13 +100,14 @@ final class FeatureBundles {
     }
 
     /**
-     * The bundles that must be stopped and refreshed before the target can run: those that leave, hosts of new
-     * fragments, and their dependents.
+     * Returns the bundles that must be stopped and refreshed before the target bundles can run: the bundles that are
+     * being removed, the hosts of new fragments, and all bundles that depend on either.
      */
     Set<Bundle> affectedBy(List<Bundle> target) {
         Set<Bundle> roots = new HashSet<>();
         for (Bundle bundle : all()) {
-            // A hidden bundle can be resolved if all its requirements are optional, but then lacks their wires.
+            // A hidden bundle can be in the resolved state if all its requirements are optional. It then has no wires
+            // for them, so it needs a refresh, too.
             boolean stays = target.contains(bundle) && visible.contains(bundle);
             if (bundle.getState() != Bundle.INSTALLED && !stays) {
                 roots.add(bundle);
@@ -123,19 +132,19 @@ final class FeatureBundles {
     }
 
     /**
-     * Stops the bundles that leave or need other wires, and shows exactly the bundles of these jars. The previous ones
-     * stay installed.
+     * Stops the bundles that are being removed or must be rewired, and makes exactly the bundles of the given jars
+     * visible. The previously visible bundles stay installed.
      *
-     * @param restart further bundles to stop
-     * @return the shown bundles
+     * @param restart additional bundles to stop
+     * @return the visible bundles
      */
     List<Bundle> replace(Collection<BundleJar> jars, Collection<Bundle> restart, Deadline deadline) {
         stop(restart, deadline);
         List<Bundle> target = install(jars);
         Set<Bundle> affected = affectedBy(target);
         stop(affected, deadline);
-        // A bundle that can't be refreshed keeps its wires, so a new copy takes its place. That can affect further
-        // bundles.
+        // A bundle that cannot be refreshed because of a quarantine keeps its old wires, so install a new copy in its
+        // place. Repeat, because the new copy can affect further bundles.
         while (installed.values().removeAll(pinned(affected))) {
             target = install(jars);
             affected = affectedBy(target);
@@ -150,14 +159,17 @@ final class FeatureBundles {
         return target;
     }
 
-    /** Keeps the data areas of the hidden bundles until this node runs them again. */
+    /**
+     * Saves the data areas of the bundles that are no longer visible, so that the data is available when this node runs
+     * those bundles again.
+     */
     void saveData() throws IOException {
         data.save();
     }
 
     /**
-     * Stops bundles in the reverse order of their start. A bundle that fails to stop must not prevent its own
-     * replacement.
+     * Stops bundles in the reverse of their start order. A failure to stop is only logged, so that it does not prevent
+     * the bundle from being replaced.
      */
     private void stop(Collection<Bundle> bundles, Deadline deadline) {
         List<Bundle> ordered = new ArrayList<>(bundles);
@@ -174,7 +186,10 @@ final class FeatureBundles {
         }
     }
 
-    /** Those of the bundles that are quarantined, or that a quarantined bundle depends on. */
+    /**
+     * Returns the given bundles that are pinned, which means that they are quarantined or that a quarantined bundle
+     * depends on them.
+     */
     private Set<Bundle> pinned(Collection<Bundle> bundles) {
         Set<Bundle> quarantined = calls.quarantined();
         return quarantined.isEmpty()
@@ -184,7 +199,10 @@ final class FeatureBundles {
                         .collect(Collectors.toSet());
     }
 
-    /** Not cancellable, because the next task must not overlap with the refresh. */
+    /**
+     * Refreshes the bundles and waits for the framework to finish. The wait cannot be cancelled, because the next task
+     * must not overlap with the refresh.
+     */
     private void refresh(Set<Bundle> bundles) {
         if (bundles.isEmpty()) {
             return;
@@ -197,10 +215,14 @@ final class FeatureBundles {
         }
     }
 
-    /** Resolves the shown bundles together, so that all fragments attach. Returns those that have to be started. */
+    /**
+     * Resolves the visible bundles together, so that all fragments attach to their hosts. Returns the bundles that have
+     * to be started.
+     */
     List<Bundle> resolve() {
         if (!visible.isEmpty() && !wiring.resolveBundles(visible)) {
-            // The attempt to start any other bundle reports why it is not resolved.
+            // Only fragments are checked here. For any other bundle, the later attempt to start it reports why it is
+            // not resolved.
             for (Bundle bundle : visible) {
                 if (isFragment(bundle) && bundle.getState() == Bundle.INSTALLED) {
                     throw new DeploymentException(BundleCalls.name(bundle)
@@ -220,7 +242,10 @@ final class FeatureBundles {
         uninstallUnusable(deadline);
     }
 
-    /** Uninstalls the bundles that were replaced because of a quarantine, unless they are still pinned. */
+    /**
+     * Uninstalls the bundles that were replaced because of a quarantine, unless they are still quarantined or a
+     * quarantined bundle depends on them.
+     */
     void uninstallUnusable(Deadline deadline) {
         List<Bundle> unusable = all().stream()
                 .filter(each -> !installed.containsValue(each) && !visible.contains(each))

@@ -18,12 +18,15 @@ import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 
 /**
- * The configurations that one group's features have in Config Admin. Each is a map of properties, and is identified by
- * its PID.
+ * Manages the configurations of one group's features in Config Admin. Each configuration is a map of properties, and is
+ * identified by its PID.
  */
 final class FeatureConfigurations {
 
-    /** A private property with the name of the group. The launcher knows it, too. */
+    /**
+     * The private property that holds the name of the group that owns a configuration. The launcher also uses this
+     * property name.
+     */
     static final String OWNER = ".consort.feature.group";
 
     private static final String FILE = "felix.fileinstall.filename";
@@ -55,20 +58,26 @@ final class FeatureConfigurations {
         }
     }
 
-    /** The properties, without those that Config Admin, File Install and this class add. */
+    /**
+     * Returns the properties of a configuration, without the metadata that Config Admin, File Install and this class
+     * add.
+     */
     static Map<String, Object> values(Configuration configuration) {
         Map<String, Object> values = new HashMap<>(FrameworkUtil.asMap(configuration.getProperties()));
         values.keySet().removeAll(METADATA);
         return values;
     }
 
-    /** Compares properties, whose values may be arrays. */
+    /** Returns true if two sets of properties are equal, apart from metadata. Array values are compared by content. */
     static boolean same(Map<String, Object> one, Map<String, Object> other) {
         return Stream.concat(one.keySet().stream(), other.keySet().stream())
                 .allMatch(key -> METADATA.contains(key) || Objects.deepEquals(one.get(key), other.get(key)));
     }
 
-    /** Throws if one of the configurations belongs to the container, or someone else has set it differently. */
+    /**
+     * Throws if a wanted configuration has a PID that is reserved for the container, or already exists with other
+     * values and does not belong to this group.
+     */
     void check(Map<String, Map<String, Object>> wanted) throws IOException {
         for (String pid : wanted.keySet()) {
             if (RESERVED.matcher(pid).matches()) {
@@ -87,8 +96,8 @@ final class FeatureConfigurations {
     }
 
     /**
-     * Creates, updates and deletes the group's configurations. Leaves those alone that are unchanged, or that someone
-     * else has set.
+     * Creates, updates and deletes the group's configurations to match the wanted ones. Does not touch configurations
+     * that are unchanged or that do not belong to this group.
      */
     void apply(Map<String, Map<String, Object>> wanted) throws IOException {
         Map<String, Map<String, Object>> outdated = new LinkedHashMap<>(wanted);
@@ -103,8 +112,8 @@ final class FeatureConfigurations {
         for (Map.Entry<String, Map<String, Object>> each : outdated.entrySet()) {
             String[] pid = each.getKey().split("~", 2);
             Hashtable<String, Object> properties = new Hashtable<>(each.getValue());
-            // File Install would put that file's settings into this configuration, instead of the one that the file
-            // names.
+            // Remove File Install's file name property. With it, File Install would apply that file's settings to this
+            // configuration, instead of the configuration that the file is named after.
             properties.keySet().removeIf(FILE::equalsIgnoreCase);
             properties.put(OWNER, group);
             Configuration configuration = pid.length == 1
@@ -118,7 +127,9 @@ final class FeatureConfigurations {
         return group.equals(configuration.getProperties().get(OWNER));
     }
 
-    /** The values in a file in etc/ have no types. */
+    /**
+     * Converts numbers and booleans to strings, for comparison with the values from a file in etc/, which are untyped.
+     */
     private static Map<String, Object> asText(Map<String, Object> values) {
         Map<String, Object> texts = new HashMap<>(values);
         texts.replaceAll(

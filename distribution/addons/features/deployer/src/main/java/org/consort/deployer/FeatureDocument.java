@@ -63,8 +63,8 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
     /**
      * Parses a document.
      *
-     * @param source names the document in messages
-     * @throws IOException if it is invalid
+     * @param source the name of the document in error messages
+     * @throws IOException if the document is invalid
      */
     static FeatureDocument parse(String source, String json) throws IOException {
         try {
@@ -93,7 +93,7 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
     }
 
     private static JsonObject read(String json) {
-        // Comments become spaces, which keeps the line and column numbers.
+        // Replace comments with spaces, which preserves the line and column numbers in error messages.
         String plain = STRING_OR_COMMENT
                 .matcher(json)
                 .replaceAll(
@@ -114,7 +114,10 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
         throw new IllegalArgumentException("a feature must be one JSON object");
     }
 
-    /** The parser uses its own names for tokens, such as SQUARECLOSE. */
+    /**
+     * Makes the parser's error message readable by replacing its token names, such as SQUARECLOSE, with the actual
+     * symbols.
+     */
     private static String explain(RuntimeException failure) {
         return String.valueOf(failure.getMessage())
                 .replaceAll(" at \\(line no=[^)]*\\)", "")
@@ -170,7 +173,10 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
         return new BundleEntry(id, Optional.ofNullable(fields.getString("file", null)));
     }
 
-    /** Coordinates become paths, so no part may begin with a full stop or contain a separator. */
+    /**
+     * Validates and returns Maven coordinates. Coordinates are used to build file paths, so no part may begin with a
+     * dot or contain a path separator.
+     */
     private static String coordinates(@Nullable JsonValue value, String owner) {
         if (value instanceof JsonString text
                 && COORDINATES.matcher(text.getString()).matches()) {
@@ -188,7 +194,8 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
             if (!PID.matcher(pid).matches()) {
                 throw new IllegalArgumentException("'" + pid + "' is not a valid PID: write PID or FACTORY~NAME");
             }
-            // Variables come first, because "port:Integer": "${port}" can't be converted before.
+            // Substitute variables first, because a typed value such as "port:Integer": "${port}" can be converted only
+            // after the substitution.
             JsonObject properties = variables.substitute(object(all, pid)).asJsonObject();
             try {
                 parsed.put(
@@ -210,8 +217,8 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
     }
 
     /**
-     * Substitutes the variables of one document. Each use copies a value, so a small document could otherwise fill
-     * every member's heap.
+     * Substitutes the variables of one document, and limits the total size of the substituted text. Each use of a
+     * variable copies its value, so a small document could otherwise fill every member's heap.
      */
     private static final class Variables {
 
@@ -239,7 +246,10 @@ record FeatureDocument(String id, List<BundleEntry> bundles, Map<String, Map<Str
             return value;
         }
 
-        /** Keeps the placeholders of unknown variables, as the specification requires. */
+        /**
+         * Returns the replacement for one placeholder. The placeholder of an unknown variable is kept, as the
+         * specification requires.
+         */
         private String replacement(MatchResult match) {
             JsonValue value = values.get(match.group(1));
             if (value == null) {

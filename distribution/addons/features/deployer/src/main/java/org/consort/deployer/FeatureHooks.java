@@ -19,15 +19,16 @@ import org.osgi.framework.wiring.BundleRequirement;
 import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Isolates the bundles of features. A feature's bundle is hidden until its group shows it: it gets no wires, and
- * provides none. A shown bundle provides capabilities only to the shown bundles of its own group. So no other bundle
- * ever depends on a feature, and refreshing a feature never restarts one. Thread-safe.
+ * Isolates the bundles of features from other bundles. A feature's bundle is hidden until its group's runtime makes it
+ * visible. A hidden bundle is neither wired to other bundles nor offered to them. A visible bundle provides
+ * capabilities only to the visible bundles of its own group. As a result, no other bundle ever depends on a feature,
+ * and refreshing a feature never restarts such a bundle. Thread-safe.
  */
 final class FeatureHooks implements ResolverHook, CollisionHook {
 
     /**
-     * The locations of feature bundles are {@code feature:GROUP/SHA256}. The launcher and the shell know this prefix,
-     * too.
+     * The prefix of the locations of feature bundles, which have the form {@code feature:GROUP/SHA256}. The launcher
+     * and the shell also rely on this prefix.
      */
     private static final String SCHEME = "feature:";
 
@@ -57,12 +58,15 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
         return bundle.getLocation().startsWith(SCHEME);
     }
 
-    /** Shows exactly these bundles of a group. */
+    /** Makes exactly the given bundles of a group visible, and hides the group's other bundles. */
     void setVisible(String group, Collection<Bundle> bundles) {
         visible.put(group, Set.copyOf(bundles));
     }
 
-    /** Must not remove anything: Felix 7.0.5 would then ignore the capabilities of all resolved bundles, too. */
+    /**
+     * Deliberately removes no candidates. If it removed any, Felix 7.0.5 would also ignore the capabilities of all
+     * resolved bundles.
+     */
     @Override
     public void filterResolvable(Collection<BundleRevision> candidates) {}
 
@@ -75,7 +79,9 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
                 || attachesToContainer(requirement, each));
     }
 
-    /** Whether this wire would make a feature's fragment part of a bundle that is not a feature's. */
+    /**
+     * Returns true if this wire would attach a feature's fragment to a host bundle that does not belong to a feature.
+     */
     static boolean attachesToContainer(BundleRequirement requirement, BundleCapability capability) {
         return requirement.getNamespace().equals(HostNamespace.HOST_NAMESPACE)
                 && isFeature(requirement.getRevision().getBundle())
@@ -94,7 +100,10 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
     @Override
     public void end() {}
 
-    /** Two builds of a snapshot have the same name and version, and both are installed during an update. */
+    /**
+     * Lets the deployer install a bundle with the same name and version as a feature's bundle. Two builds of a snapshot
+     * have the same name and version, and both are installed during an update.
+     */
     @Override
     public void filterCollisions(int operation, Bundle installer, Collection<Bundle> candidates) {
         if (operation == INSTALLING && installer.equals(deployer)) {

@@ -64,7 +64,7 @@ final class FeatureStore {
         return folder.resolve(bundle.sha256() + ".jar");
     }
 
-    /** Reads the committed features with their jars, if their revision is greater than this one. */
+    /** Reads the committed features with their jars, if their revision is greater than the given revision. */
     Optional<StoredFeatures> readAfter(long revision) throws IOException {
         FeatureSet set = committed();
         if (set.revision() <= revision) {
@@ -85,7 +85,10 @@ final class FeatureStore {
         return Optional.of(new StoredFeatures(set, jars, Instant.now()));
     }
 
-    /** Stores the jars that are missing or damaged, and an index that {@link #commit} only has to rename. */
+    /**
+     * Stores the jars that are missing or damaged, and writes a pending index, so that {@link #commit} only has to
+     * rename that file.
+     */
     void prepare(FeatureTask task) throws IOException {
         for (BundleArtifact bundle : new LinkedHashSet<>(task.all().bundles())) {
             if (!isIntact(jar(bundle), bundle)) {
@@ -100,7 +103,7 @@ final class FeatureStore {
         }
     }
 
-    /** Makes the task's features the committed ones. Writes nothing if they are already. */
+    /** Durably records the task's features as committed. Writes nothing if they are already committed. */
     void commit(FeatureTask task) throws IOException {
         prepare(task);
         FeatureSet before = committed();
@@ -119,7 +122,10 @@ final class FeatureStore {
         rename(pending, index);
     }
 
-    /** Deletes the jars that these committed features don't contain, and what failed tasks have left. */
+    /**
+     * Deletes the jars that the given committed features do not contain, and the files that failed tasks have left
+     * behind.
+     */
     void retain(FeatureSet set) throws IOException {
         if (!Files.isDirectory(folder)) {
             return;
@@ -217,7 +223,10 @@ final class FeatureStore {
         return HexFormat.of().formatHex(sha256.digest()).equals(bundle.sha256());
     }
 
-    /** Writes the temporary file. Configurations may contain passwords, so only the owner has access. */
+    /**
+     * Writes the content to the temporary file. Only the file's owner has access, because configurations may contain
+     * passwords.
+     */
     private void write(InputStream content) throws IOException {
         try {
             if (!Files.isDirectory(folder)) {
@@ -230,7 +239,8 @@ final class FeatureStore {
                     temporary,
                     Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                     permissions("rw-------"))) {
-                // FileChannel.transferFrom would swallow an error that follows the first bytes, such as a full disk.
+                // Avoid FileChannel.transferFrom, which would swallow an error that occurs after the first bytes, such
+                // as a full disk.
                 content.transferTo(Channels.newOutputStream(file));
                 file.force(true);
             }
@@ -244,7 +254,7 @@ final class FeatureStore {
         sync(folder);
     }
 
-    /** Other file systems can't open a directory. */
+    /** Syncs a directory to disk. Does nothing on non-POSIX file systems, where a directory cannot be opened. */
     private void sync(Path directory) throws IOException {
         if (isPosix()) {
             try (FileChannel channel = FileChannel.open(directory)) {

@@ -24,15 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the features of one group. Each task compares the framework with the state to reach, so it works after any
- * failure.
+ * Runs the features of one group. Each task compares the framework's actual state with the desired state, so it works
+ * after any failure.
  */
 final class FrameworkRuntime implements FeatureRuntime {
 
     private static final Logger LOG = LoggerFactory.getLogger(FrameworkRuntime.class);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** The time for the remaining bundles of a commit, after one has blocked until the deadline. */
+    /**
+     * The extra time that a commit gets to start the remaining bundles after one bundle has blocked until the deadline.
+     */
     private static final Duration OVERTIME = Duration.ofSeconds(3);
 
     private static final int MAX_QUEUED_TASKS = 1024;
@@ -54,7 +56,7 @@ final class FrameworkRuntime implements FeatureRuntime {
     private final ThreadPoolExecutor executor;
     private final Set<CompletableFuture<?>> tasks = ConcurrentHashMap.newKeySet();
 
-    /** The bundles that were started since the last commit. Their replicas may not be ready yet. */
+    /** The bundles that were started since the last commit. The replicas of their services may not be ready yet. */
     private final Set<Bundle> started = new HashSet<>();
 
     private volatile Group group;
@@ -77,7 +79,10 @@ final class FrameworkRuntime implements FeatureRuntime {
                 code -> Daemons.create(code, "consort-features-" + group.name()));
     }
 
-    /** Continues with the next group of the same name. Its tasks run after those of the previous one. */
+    /**
+     * Switches this runtime to a new group object with the same name. The new group's tasks run after the tasks of the
+     * previous group.
+     */
     void use(Group next) {
         group = next;
     }
@@ -91,7 +96,8 @@ final class FrameworkRuntime implements FeatureRuntime {
     public CompletableFuture<Integer> prepare(FeatureTask task) {
         return submit(task.timeout(), deadline -> {
             for (FeatureDefinition feature : task.all().features()) {
-                // A held feature may be forged, and must not prevent the removal of another held feature.
+                // Do not validate a held feature, whose signature could not be verified. It may be forged, and an
+                // invalid document must not prevent the removal of another held feature.
                 if (!feature.submitter().isEmpty()) {
                     FeatureDocument.of(feature);
                 }
@@ -136,11 +142,12 @@ final class FrameworkRuntime implements FeatureRuntime {
         });
     }
 
-    /** Cancels all tasks, and removes the features from the framework. They stay on disk. */
+    /** Cancels all tasks, and removes the features from the framework. The features stay on disk. */
     CompletableFuture<Void> stop() {
         tasks.forEach(task -> task.cancel(false));
         if (container.isStopping()) {
-            // The framework stops the bundles, and the launcher removes them at the next start.
+            // No cleanup is needed: the framework stops the bundles itself, and the launcher removes them at the next
+            // start.
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<Void> stopped = execute(CLEANUP_TIMEOUT, deadline -> {
@@ -172,7 +179,10 @@ final class FrameworkRuntime implements FeatureRuntime {
         return plan;
     }
 
-    /** Stops what must not run, and applies the configurations. Returns the bundles to start. */
+    /**
+     * Stops the bundles that the plan removes, rewires or reconfigures, and applies the plan's configurations. Returns
+     * the bundles to start.
+     */
     private List<Bundle> switchTo(Plan plan, Deadline deadline) throws IOException {
         bundles.replace(plan.jars(), bundles.install(plan.reconfiguredSince(configured)), deadline);
         configurations.apply(plan.configurations());
@@ -182,7 +192,10 @@ final class FrameworkRuntime implements FeatureRuntime {
         return stopped;
     }
 
-    /** The decision is final, so one bundle that fails must not keep the others from running. */
+    /**
+     * Tries to start every bundle, and then throws the first failure. The group's decision is final, so one failing
+     * bundle must not keep the other bundles from running.
+     */
     private void startAll(List<Bundle> stopped, Deadline deadline) {
         List<DeploymentException> failures = new ArrayList<>();
         for (Bundle bundle : stopped) {
@@ -225,7 +238,8 @@ final class FrameworkRuntime implements FeatureRuntime {
                 result.complete(step.run(deadline));
             }
         } catch (IOException | RuntimeException | Error e) {
-            // The messages of the JDK's own exceptions mean little without their type.
+            // Wrap unexpected exceptions so that the message includes their type. The messages of the JDK's own
+            // exceptions mean little without it.
             boolean explained = e instanceof DeploymentException
                     || e instanceof IllegalArgumentException
                     || e.getClass() == IOException.class;

@@ -16,7 +16,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
-/** Finds out whether started bundles work: their state, their components and their Felix health checks. */
+/** Checks whether started bundles work, by examining their state, their components and their Felix health checks. */
 final class Health {
 
     private static final String HEALTH_CHECK = "org.apache.felix.hc.api.HealthCheck";
@@ -34,7 +34,10 @@ final class Health {
         return registered == null ? List.of() : List.of(registered);
     }
 
-    /** Returns the first problem of these bundles. Throws if a health check is still running at the deadline. */
+    /**
+     * Returns the first problem that is found in the given bundles. Throws if a health check is still running at the
+     * deadline.
+     */
     Optional<String> problem(Collection<Bundle> bundles, Deadline deadline) {
         return bundles.stream()
                 .filter(bundle -> !FeatureBundles.isFragment(bundle))
@@ -63,8 +66,9 @@ final class Health {
     }
 
     /**
-     * Other components may lack a reference on purpose. A health check that does so would never be asked. One without
-     * its configuration is not in use: Felix's own bundles contain many of those.
+     * Returns a problem if the component has failed to activate, or if it is a health check with an unsatisfied
+     * reference. Other components may lack a reference on purpose, but such a health check would never be executed. A
+     * health check that only lacks its configuration counts as unused; Felix's own bundles contain many of them.
      */
     private Optional<String> problem(ComponentDescriptionDTO component) {
         boolean isCheck = List.of(component.serviceInterfaces).contains(HEALTH_CHECK);

@@ -42,7 +42,7 @@ final class JarSignatures {
         this.trust = trust;
     }
 
-    /** Loads a PKCS #12 or JKS file. */
+    /** Returns a verifier that trusts the certificates in a PKCS #12 or JKS file. */
     static JarSignatures trusting(Path truststore, String password) {
         try {
             PKIXParameters trust =
@@ -57,7 +57,7 @@ final class JarSignatures {
         }
     }
 
-    /** Throws unless the jar is completely signed. */
+    /** Throws unless every entry of the jar is signed by a trusted signer. */
     void verify(String bundle, Path file) throws IOException {
         Map<CodeSigner, Boolean> trusted = new HashMap<>();
         Set<String> names = new HashSet<>();
@@ -86,7 +86,10 @@ final class JarSignatures {
         }
     }
 
-    /** A directory must be empty: Java loads a class from the entry {@code A.class/} if there is no {@code A.class}. */
+    /**
+     * Returns true for signature files and for directory entries without content. A directory entry with content must
+     * be signed, because Java loads a class from the entry {@code A.class/} if there is no {@code A.class}.
+     */
     private static boolean needsNoSignature(JarEntry entry, long sizeBytes) {
         return entry.isDirectory()
                 ? sizeBytes == 0
@@ -94,8 +97,8 @@ final class JarSignatures {
     }
 
     /**
-     * The JDK does not notice that a signed entry is missing, such as the description of a component that checks
-     * access.
+     * Checks that no signed entry has been removed from the jar. The JDK does not detect this, so an attacker could
+     * otherwise remove, for example, the description of a component that checks access.
      */
     private void checkComplete(String bundle, JarFile jar, Set<String> names) throws IOException {
         Manifest manifest = Objects.requireNonNullElse(jar.getManifest(), new Manifest());
@@ -107,7 +110,10 @@ final class JarSignatures {
         });
     }
 
-    /** The JDK verifies an entry while it is read, and knows its signers only afterwards. */
+    /**
+     * Reads an entry to its end, or until it exceeds the limit, and returns the number of bytes read. The JDK verifies
+     * an entry while it is read, and provides its signers only afterwards.
+     */
     private static long read(JarFile jar, JarEntry entry, long limitBytes) throws IOException {
         byte[] buffer = new byte[8192];
         long total = 0;
@@ -130,7 +136,8 @@ final class JarSignatures {
             own.checkValidity();
             CertPathValidator.getInstance("PKIX")
                     .validate(CertificateFactory.getInstance("X.509").generateCertPath(belowAnchor), trust);
-            // The same authority may issue the certificates of servers, which must not be able to sign code.
+            // Check the key usage, because the same authority may also issue server certificates, which must not be
+            // usable for signing code.
             return own.getExtendedKeyUsage() == null
                     || own.getExtendedKeyUsage().contains(CODE_SIGNING);
         } catch (GeneralSecurityException e) {

@@ -41,7 +41,7 @@ final class MavenRepositories {
         this.progress = progress;
     }
 
-    /** Refuses a repository from which code can't be loaded safely. */
+    /** Rejects a repository from which code cannot be loaded safely, and otherwise returns it. */
     static URI check(URI repository) {
         boolean local =
                 "file".equals(repository.getScheme()) && !repository.isOpaque() && repository.getAuthority() == null;
@@ -56,7 +56,7 @@ final class MavenRepositories {
         return repository;
     }
 
-    /** The name of an artifact's file: {@code artifactId-version[-classifier].type}. */
+    /** Returns the name of an artifact's file: {@code artifactId-version[-classifier].type}. */
     static String fileName(String id) {
         String[] parts = id.split(":", -1);
         String type = parts.length == 3 || parts[2].equals("bundle") ? "jar" : parts[2];
@@ -93,7 +93,10 @@ final class MavenRepositories {
         return jar;
     }
 
-    /** Returns false if the repository has no such checksum, and throws if it differs. */
+    /**
+     * Verifies a jar against the repository's checksum file for the algorithm. Returns false if there is no such file,
+     * and throws if the checksum does not match.
+     */
     private boolean verify(URI uri, byte[] jar, String algorithm) throws IOException {
         String suffix = "." + algorithm.replace("-", "").toLowerCase(Locale.ROOT);
         Optional<String> expected = get(URI.create(uri + suffix), CHECKSUM_BYTES)
@@ -151,7 +154,10 @@ final class MavenRepositories {
                 + ". Put the jar next to the feature, or set 'repositories' in " + DeployerSettings.PID + ".cfg");
     }
 
-    /** Created on demand, because it starts threads. It uses the JVM's proxy settings. */
+    /**
+     * Returns the HTTP client, which is created lazily because it starts threads. The client uses the JVM's proxy
+     * settings.
+     */
     private HttpClient client() {
         if (client == null) {
             client = HttpClient.newBuilder()

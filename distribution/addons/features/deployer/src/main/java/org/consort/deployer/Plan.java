@@ -13,12 +13,15 @@ import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
 import org.osgi.framework.Bundle;
 
-/** The bundles and configurations that this member runs for a set of features, after all checks of their content. */
+/**
+ * The bundles and configurations that this member runs for a set of features. A plan exists only after the content of
+ * the features has passed all checks.
+ */
 final class Plan {
 
     static final Plan EMPTY = new Plan(List.of());
 
-    /** One feature. Its jars exclude those that the container provides. */
+    /** One feature's part of the plan. Its jars exclude the bundles that the container already provides. */
     private record Part(
             FeatureDefinition feature, List<BundleJar> jars, Map<String, Map<String, Object>> configurations) {}
 
@@ -28,7 +31,7 @@ final class Plan {
         this.parts = parts;
     }
 
-    /** Reads the features, whose jars must be in the store. */
+    /** Reads and validates the features, and returns their plan. Their jars must already be in the store. */
     static Plan of(
             List<FeatureDefinition> features,
             FeatureStore store,
@@ -55,19 +58,19 @@ final class Plan {
         return plan;
     }
 
-    /** The jars, in the order in which their bundles start. */
+    /** Returns the jars, in the order in which their bundles start. */
     Collection<BundleJar> jars() {
         return jars(part -> true).values();
     }
 
-    /** The properties of all configurations, by PID. */
+    /** Returns the properties of all configurations, by PID. */
     Map<String, Map<String, Object>> configurations() {
         Map<String, Map<String, Object>> all = new LinkedHashMap<>();
         parts.forEach(part -> all.putAll(part.configurations()));
         return all;
     }
 
-    /** The jars of the features that the other plan lacks, or has in another version. */
+    /** Returns the jars of the features that the other plan lacks, or has in another version. */
     Collection<BundleJar> changedSince(Plan other) {
         return jars(part ->
                         other.parts.stream().noneMatch(each -> each.feature().equals(part.feature())))
@@ -75,9 +78,9 @@ final class Plan {
     }
 
     /**
-     * The jars that belong only to features whose configurations differ in the other plan. Their bundles are restarted.
-     * Config Admin notifies running bundles asynchronously, so a health check could otherwise still see the previous
-     * configuration.
+     * Returns the jars that belong only to features whose configurations differ in the other plan. Their bundles must
+     * be restarted: Config Admin notifies running bundles asynchronously, so a health check could otherwise still see
+     * the previous configuration.
      */
     Collection<BundleJar> reconfiguredSince(Plan other) {
         Predicate<Part> same = part -> other.parts.stream()

@@ -18,19 +18,25 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 
-/** This member's replicas of the services that bundles export to a group through their Remote Services properties. */
+/**
+ * Inspects this member's replicas of the services that bundles export to a group through their Remote Services
+ * properties.
+ */
 final class Replicas {
 
     private final Group group;
 
-    /** Each request stays pending until its replica is ready, so polling must not repeat it. */
+    /**
+     * The readiness request for each service. A request stays pending until the replica is ready, so it is reused
+     * instead of being repeated at each poll.
+     */
     private final Map<ServiceReference<?>, CompletableFuture<ServiceInfo>> requests = new HashMap<>();
 
     Replicas(Group group) {
         this.group = group;
     }
 
-    /** The number of these bundles' services whose primary is at this member. */
+    /** Returns the number of services of the given bundles whose primary is at this member. */
     int primaries(Collection<Bundle> bundles) {
         Map<String, ServiceInfo> known = services().map(Services::list).orElse(Map.of());
         return (int) exported(bundles)
@@ -45,7 +51,7 @@ final class Replicas {
                 .count();
     }
 
-    /** Describes the first service of these bundles that does not serve yet. */
+    /** Describes the first service of the given bundles whose replica is not ready yet. */
     Optional<String> problem(Collection<Bundle> bundles) {
         return exported(bundles)
                 .flatMap(service ->
@@ -56,7 +62,8 @@ final class Replicas {
     }
 
     /**
-     * Asks about the registered object. The list of replicas could still describe the object of the previous version.
+     * Returns the reason why a service is not ready, if any. It checks the readiness of the currently registered
+     * object, because the list of replicas could still describe the object of the previous version.
      */
     private Optional<String> problem(ServiceReference<?> service) {
         Optional<Services> services = services();
@@ -99,7 +106,10 @@ final class Replicas {
                                 .anyMatch(each -> each.startsWith("consort.")));
     }
 
-    /** The name under which the services model registers it: by default, that of the exported interface. */
+    /**
+     * Returns the name under which the services model registers a service. By default, this is the name of the exported
+     * interface.
+     */
     private static String name(ServiceReference<?> service) {
         List<String> exported = strings(service, Constants.SERVICE_EXPORTED_INTERFACES);
         Stream<String> interfaces = strings(service, Constants.OBJECTCLASS).stream()

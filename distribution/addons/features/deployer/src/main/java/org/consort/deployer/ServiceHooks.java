@@ -20,10 +20,10 @@ import org.osgi.framework.wiring.BundleWire;
 import org.osgi.framework.wiring.BundleWiring;
 
 /**
- * Hides a service from the container's bundles that would need a feature's package to use it. Config Admin, for
- * example, uses any Coordinator that it finds, and then imports its package dynamically. {@link FeatureHooks} refuses
- * that import, so every change of a configuration would fail. Whiteboards that do not import the package, such as the
- * shell's, still see the service. Thread-safe.
+ * Hides a service from the container's bundles that would have to import a package from a feature to use the service.
+ * Config Admin, for example, uses any Coordinator that it finds, and then imports its package dynamically.
+ * {@link FeatureHooks} refuses that import, so every change of a configuration would fail. Whiteboards that do not
+ * import the package, such as the shell's, still see the service. Thread-safe.
  */
 final class ServiceHooks implements FindHook, EventListenerHook {
 
@@ -58,7 +58,10 @@ final class ServiceHooks implements FindHook, EventListenerHook {
         }
     }
 
-    /** Includes optional and dynamic imports, but not those with a wildcard. */
+    /**
+     * Returns true if the bundle declares an import of the package. Optional and dynamic imports count, but imports
+     * with a wildcard do not.
+     */
     private static boolean imports(Bundle bundle, String packageName) {
         BundleRevision revision = bundle.adapt(BundleRevision.class);
         String term = "(" + PACKAGE_NAMESPACE + "=" + packageName + ")";

@@ -26,9 +26,9 @@ import org.osgi.service.resolver.ResolveContext;
 import org.osgi.service.resolver.Resolver;
 
 /**
- * Checks that a group's bundles would resolve, without changing the framework. All of them count as unresolved, so this
- * also finds a running bundle that needs one that is removed. It offers the same providers as {@link FeatureHooks}
- * will.
+ * Checks that a group's bundles would resolve, without changing the framework. It treats all of the group's bundles as
+ * unresolved, so it also detects a running bundle that depends on a bundle that is being removed. It offers the
+ * resolver the same providers that {@link FeatureHooks} will offer later.
  */
 final class TrialResolution extends ResolveContext {
 

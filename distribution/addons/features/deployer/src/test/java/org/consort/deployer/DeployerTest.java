@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.resolver.Resolver;
 
-/** The component, with the real model. */
+/** Tests the {@code Deployer} component together with the real features model. */
 class DeployerTest extends EmbeddedFelix {
 
     @Test

@@ -49,21 +49,22 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.resolver.Resolver;
 
 /**
- * A base for tests: Felix with Config Admin and the component runtime, and the runtime of a real group with one member.
+ * A base class for tests. It starts Felix with Config Admin and the component runtime, and a feature runtime for a real
+ * group with one member.
  */
 abstract class EmbeddedFelix {
 
     static final Await AWAIT = Await.real(20_000);
     static final Duration LONG = Duration.ofSeconds(20);
 
-    /** For tasks that are expected to time out. */
+    /** The timeout for tasks that are expected to time out. */
     static final Duration SHORT = Duration.ofMillis(700);
 
     private static final String SHARED = "org.apache.felix.hc.api;version=2.0,org.osgi.service.cm;version=1.6.1,"
             + "org.osgi.util.promise;version=1.3,org.osgi.util.function;version=1.2,"
             + "org.osgi.service.component;org.osgi.service.component.runtime;org.osgi.service.component.runtime.dto;version=1.5";
 
-    /** What a bundle does at an event. */
+    /** The code that a test bundle runs at a lifecycle event. */
     interface Script {
         void run(BundleContext context) throws Exception;
     }
@@ -71,7 +72,7 @@ abstract class EmbeddedFelix {
     static Group group;
     private static Node node;
 
-    /** By event, such as {@code start shop 1}. */
+    /** The script to run for each event, such as {@code start shop 1}. */
     final Map<String, Script> scripts = new ConcurrentHashMap<>();
 
     final List<String> events = new CopyOnWriteArrayList<>();
@@ -158,7 +159,7 @@ abstract class EmbeddedFelix {
         return context.getService(context.getServiceReference(type));
     }
 
-    /** Ignores interrupts. */
+    /** Blocks until {@code unblock} is called, and ignores interrupts. */
     void block() {
         unblocked.acquireUninterruptibly();
     }
@@ -171,7 +172,7 @@ abstract class EmbeddedFelix {
         return feature(name, "{}", bundles);
     }
 
-    /** The configurations are JSON with single quotes. */
+    /** Creates a feature. The configurations are written as JSON with single quotes instead of double quotes. */
     FeatureDefinition feature(String name, String configurations, TestJar... bundles) {
         Map<String, byte[]> byId = new LinkedHashMap<>();
         Stream.of(bundles).forEach(bundle -> byId.put(bundle.id, bundle.bytes()));
@@ -195,12 +196,15 @@ abstract class EmbeddedFelix {
         return archive.definition();
     }
 
-    /** A task of the next revision. */
+    /** Returns a task for the given features, with the next revision number. */
     FeatureTask task(FeatureDefinition... features) {
         return new FeatureTask(new FeatureSet(++revision, List.of(features)), List.of(features), this::open, LONG);
     }
 
-    /** Prepares the task, so that a slow disk does not use up its short timeout. */
+    /**
+     * Returns a copy of the task with a short timeout. Prepares the task first, so that a slow disk does not use up
+     * that timeout.
+     */
     FeatureTask brief(FeatureTask task) {
         runtime.prepare(task).join();
         return new FeatureTask(task.all(), task.selected(), task.jars(), SHORT);
@@ -229,7 +233,10 @@ abstract class EmbeddedFelix {
         return Stream.of(context.getBundles()).filter(FeatureHooks::isFeature);
     }
 
-    /** Compares all bundles of features, written as {@code shop 1 active}. */
+    /**
+     * Asserts the state of all feature bundles. Each bundle is written as name, major version and state, such as
+     * {@code shop 1 active}.
+     */
     void assertBundles(String... expected) {
         assertEquals(Stream.of(expected).sorted().toList(), bundles());
     }

@@ -67,7 +67,10 @@ class FeatureServiceCompatibilityTest {
         assertEquivalent(feature, FeatureDocument.parse("shop.json", json.toString()));
     }
 
-    /** If this fails after an upgrade of the library, consider using it instead (ADR 45). */
+    /**
+     * If this test fails after an upgrade of Felix's Feature Service, consider using that library instead of our reader
+     * (ADR 45).
+     */
     @Test
     void felix_silently_drops_bundles_and_rejects_typed_variables_unlike_our_reader() throws IOException {
         String plain = "{\"id\": \"g:a:1\", \"bundles\": [\"g:b:1\"]}";

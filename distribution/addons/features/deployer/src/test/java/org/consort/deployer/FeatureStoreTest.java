@@ -41,7 +41,7 @@ class FeatureStoreTest {
         store().commit(first);
         store().prepare(second);
         assertEquals(first.all(), stored());
-        // Each write begins by deleting this, which now fails.
+        // Make every further write fail: each write first deletes write.tmp, which is now a non-empty directory.
         Files.createDirectories(folder.resolve("main/write.tmp/full"));
 
         store().commit(withSource(first, "unused"));

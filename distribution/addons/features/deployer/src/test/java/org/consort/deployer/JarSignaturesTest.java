@@ -50,7 +50,7 @@ class JarSignaturesTest extends EmbeddedFelix {
         assertBundles("shop 1 active");
     }
 
-    /** Java and Felix read the entry {@code text/} if they look for {@code text} and the jar lacks it. */
+    /** If a jar has no entry {@code text}, Java and Felix fall back to reading the directory entry {@code text/}. */
     @Test
     void a_file_that_is_disguised_as_a_directory_must_not_replace_a_signed_one() throws Exception {
         Map<String, byte[]> files = unzip(signed(authority.member("signer")));

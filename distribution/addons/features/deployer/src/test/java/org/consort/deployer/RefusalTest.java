@@ -10,7 +10,7 @@ import org.consort.feature.FeatureDefinition;
 import org.consort.spi.feature.FeatureTask;
 import org.junit.jupiter.api.Test;
 
-/** What a member refuses, without touching what runs. */
+/** Tests the features that a member rejects without affecting the running bundles. */
 class RefusalTest extends EmbeddedFelix {
 
     @Test

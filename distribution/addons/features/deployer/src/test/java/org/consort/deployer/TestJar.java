@@ -34,17 +34,17 @@ final class TestJar {
                 version + ".0.0"));
     }
 
-    /** A bundle without code. */
+    /** Returns a bundle without code. */
     static TestJar library(String name, int version) {
         return new TestJar(name, version);
     }
 
-    /** A bundle whose activator runs the test's script. */
+    /** Returns a bundle whose activator runs the test's script. */
     static TestJar bundle(String name, int version) {
         return library(name, version).withCode().header("Bundle-Activator", Scripted.class.getName());
     }
 
-    /** A bundle with an immediate component, and this XML inside its description. */
+    /** Returns a bundle with an immediate component. The given XML is inserted into the component's description. */
     static TestJar component(String name, String xml) {
         return library(name, 1).withCode().header("Service-Component", "c.xml").entry("c.xml", """
                 <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v1.4.0" name="%s" immediate="true">
@@ -80,7 +80,7 @@ final class TestJar {
         return imports("org.osgi.framework,org.apache.felix.hc.api");
     }
 
-    /** The same bytes each time. */
+    /** Returns the jar. Its bytes are the same in every invocation. */
     byte[] bytes() {
         StringBuilder manifest = new StringBuilder();
         headers.forEach((name, value) -> manifest.append(name + ": " + value + "\n"));

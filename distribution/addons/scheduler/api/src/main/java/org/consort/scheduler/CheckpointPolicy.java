@@ -5,20 +5,20 @@ import java.nio.file.PathMatcher;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * When a job's directory is saved as a checkpoint, and how many members keep it.
+ * Defines when a job's directory is saved as a checkpoint, and how many members keep a copy.
  *
- * <p>When the command has written and closed a file that matches the pattern, the scheduler pauses it, and copies its
- * whole directory. A later attempt starts in that copy. See {@code docs/guide/checkpoints.md}.
+ * <p>When the command has written and closed a file that matches the pattern, the scheduler pauses the command, and
+ * copies its whole directory. A later attempt starts in that copy. See {@code docs/guide/checkpoints.md}.
  *
  * @param pattern a {@linkplain java.nio.file.FileSystem#getPathMatcher glob} of 1 to 255 characters for regular files,
- *     relative to the job's directory, such as {@code restart.*}. If a checkpoint has several files, it names the one
- *     that is written last
- * @param copies how many members must have a checkpoint on disk before it is committed, including the one that runs the
- *     command: 1 to {@link #MAX_COPIES}
+ *     relative to the job's directory, such as {@code restart.*}. If a checkpoint has several files, the pattern must
+ *     match the file that is written last
+ * @param copies how many members must have a checkpoint on disk before it is committed, including the member that runs
+ *     the command: 1 to {@link #MAX_COPIES}
  */
 public record CheckpointPolicy(String pattern, int copies) {
 
-    /** The number of copies with which a job survives the loss of one disk at a time. */
+    /** The default number of copies, with which a job survives the loss of one disk at a time. */
     public static final int DEFAULT_COPIES = 2;
 
     /** The maximum number of copies. */
@@ -27,7 +27,7 @@ public record CheckpointPolicy(String pattern, int copies) {
     /**
      * Checks both values.
      *
-     * @throws IllegalArgumentException says what is wrong
+     * @throws IllegalArgumentException if a value is invalid; the message explains why
      */
     public CheckpointPolicy {
         if (!pattern.matches("[^\0]{1,255}") || ("/" + pattern + "/").matches("(?s).*/\\.{0,2}/.*")) {

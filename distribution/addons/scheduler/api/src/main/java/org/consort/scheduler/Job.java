@@ -13,17 +13,17 @@ import org.consort.MemberId;
  * A job and its state in the group.
  *
  * @param spec the job as it was submitted
- * @param index its position in the queue: the revision at which it was submitted. It also distinguishes the job from a
- *     later one with the same id
- * @param state its state
- * @param attempt the last attempt; empty if it was never started
- * @param submitted time of the submission, by the clock of the member that accepted it
- * @param ended time when it finished, by the clock of the member that recorded it; empty until then
- * @param exitCode exit code of its command; empty if the command was killed or has not ended
- * @param detail why it is in this state, as a message for operators; may be empty
- * @param archives the copies of its directory that can be {@linkplain Scheduler#fetch fetched}, the newest first. They
- *     are deleted when the job is cancelled. The results of {@link Scheduler#submit} and {@link Scheduler#cancel} do
- *     not list them
+ * @param index the job's position in the queue, which is the database revision at which it was submitted. The index
+ *     also distinguishes the job from a later job with the same id
+ * @param state the job's state
+ * @param attempt the last attempt; empty if the job was never started
+ * @param submitted the time of the submission, by the clock of the member that accepted the job
+ * @param ended the time at which the job finished, by the clock of the member that recorded its end; empty until then
+ * @param exitCode the exit code of the job's command; empty if the command was killed or has not ended
+ * @param detail why the job is in this state, as a message for operators; may be empty
+ * @param archives the copies of the job's directory that can be {@linkplain Scheduler#fetch fetched}, newest first.
+ *     They are deleted when the job is cancelled. The jobs that {@link Scheduler#submit} and {@link Scheduler#cancel}
+ *     return do not list them
  */
 public record Job(
         JobSpec spec,
@@ -44,24 +44,27 @@ public record Job(
     /** The state of a job. */
     public enum State {
         /**
-         * Waits for a free slot, for a member that may run it or has its checkpoint, or for the jobs that it depends
-         * on.
+         * The job waits for a free slot, for a member that may run it or has its checkpoint, or for the jobs that it
+         * depends on.
          */
         QUEUED,
-        /** A member runs it. */
+        /** A member is running the job. */
         RUNNING,
-        /** Its command ended with exit code 0. */
+        /** The job's command ended with exit code 0. */
         SUCCEEDED,
-        /** Its command ended with another exit code, or was killed at a limit. */
+        /** The job's command ended with a non-zero exit code, or was killed because it exceeded a limit. */
         FAILED,
-        /** It was cancelled. */
+        /** The job was cancelled. */
         CANCELLED,
-        /** Its member was lost or stopped while it ran, and it may not be started again. Its progress is unknown. */
+        /**
+         * The member that ran the job was lost or stopped, and the job is not allowed to start again. It is unknown how
+         * far the job got.
+         */
         LOST,
-        /** It never ran, because a job that it depends on did not succeed. */
+        /** The job never ran, because a job that it depends on did not succeed. */
         SKIPPED;
 
-        /** Whether the state is final. */
+        /** Returns true if this is a final state, which a job never leaves. */
         public boolean isFinal() {
             return compareTo(RUNNING) > 0;
         }
@@ -70,16 +73,16 @@ public record Job(
     /**
      * One run of a job.
      *
-     * @param number 1 for the first
-     * @param member the member that runs it, or ran it
-     * @param token the revision at which the member took the job. It is a fencing token,
-     *     {@linkplain org.consort.database.ExtendedDatabase#tokenBase greater} than that of any earlier attempt. The
-     *     command gets it in the environment variable {@code CONSORT_TOKEN}
-     * @param started time of its start, by the clock of that member
-     * @param cancelled whether its cancellation was requested
-     * @param slots how many ranks each member has, including the one that runs the command
-     * @param returned whether its member gave the job back, because it was stopped or could not start the command. The
-     *     next attempt then has the same number
+     * @param number the number of the attempt, starting at 1
+     * @param member the member that runs or ran the attempt
+     * @param token the database revision at which the member took the job. It is a fencing token,
+     *     {@linkplain org.consort.database.ExtendedDatabase#tokenBase greater} than the token of any earlier attempt.
+     *     The command receives it in the environment variable {@code CONSORT_TOKEN}
+     * @param started the time at which the attempt started, by the clock of that member
+     * @param cancelled whether the job's cancellation was requested
+     * @param slots the number of ranks at each member, including the member that runs the command
+     * @param returned whether the member returned the job to the queue, because the member was stopped or could not
+     *     start the command. The next attempt then has the same number
      */
     public record Attempt(
             int number,
@@ -99,23 +102,26 @@ public record Job(
     /**
      * A copy of the job's directory.
      *
-     * @param name of the file that has caused a checkpoint; otherwise {@code input} or {@code result}
-     * @param attempt the number of the attempt that wrote it; 0 for the input
+     * @param name for a checkpoint, the name of the file that triggered it; otherwise {@code input} or {@code result}
+     * @param attempt the number of the attempt that wrote the archive; 0 for the input
      * @param bytes the size of one copy
-     * @param sha256 its digest, in hexadecimal
-     * @param written when the scheduler took it, by the clock of the member that did
+     * @param sha256 the archive's digest, in hexadecimal
+     * @param written when the scheduler created the archive, by the clock of the member that created it
      * @param holders the names of the current members that have a copy
      */
     public record Archive(
             Kind kind, String name, int attempt, long bytes, String sha256, Instant written, List<String> holders) {
 
-        /** When an archive was made. */
+        /** The kind of an archive, which indicates when it was made. */
         public enum Kind {
-            /** At the submission. It is kept until there is a later archive. */
+            /** The input, which is archived when the job is submitted. It is kept until there is a later archive. */
             INPUT,
-            /** During an attempt. The last two are kept; after the job's end only one, and none if it has succeeded. */
+            /**
+             * A checkpoint, which is archived during an attempt. The last two checkpoints are kept. After the job has
+             * ended, only one is kept, or none if the job has succeeded.
+             */
             CHECKPOINT,
-            /** At the end of the job, unless the directory was empty. */
+            /** The result, which is archived when the job ends, unless its directory is empty. */
             RESULT
         }
 
@@ -125,7 +131,7 @@ public record Job(
         }
     }
 
-    /** Its archives of one kind, the newest first. */
+    /** Returns the job's archives of the given kind, newest first. */
     public List<Archive> archives(Archive.Kind kind) {
         return archives.stream().filter(each -> each.kind() == kind).toList();
     }

@@ -4,12 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The resources that a job may use. If a member can't set a limit, it declines the job.
+ * The resources that a job may use. If a member cannot enforce a limit, it declines the job.
  *
- * @param time maximum time from start to end; after that, all processes of the job are killed, and it has failed
- * @param cpu processor time of each of its processes, in whole seconds ({@code ulimit -t})
- * @param memoryBytes address space of each of its processes ({@code ulimit -v}); 0 for no limit
- * @param outputBytes how much of its output is kept: the last bytes, up to {@link #MAX_OUTPUT_BYTES}
+ * @param time the maximum time from start to end; after that time, all processes of the job are killed, and the job
+ *     fails
+ * @param cpu the maximum processor time of each of the job's processes, in whole seconds ({@code ulimit -t})
+ * @param memoryBytes the maximum address space of each of the job's processes ({@code ulimit -v}); 0 for no limit
+ * @param outputBytes how many bytes at the end of the job's output are kept, up to {@link #MAX_OUTPUT_BYTES}
  */
 public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long memoryBytes, int outputBytes) {
 
@@ -25,7 +26,7 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
     /**
      * Checks the ranges.
      *
-     * @throws IllegalArgumentException says what is wrong
+     * @throws IllegalArgumentException if a limit is out of range; the message explains why
      */
     public JobLimits {
         time.ifPresent(limit -> check(limit.toMillis() >= 1, "invalid time limit " + limit + ": use at least 1 ms"));

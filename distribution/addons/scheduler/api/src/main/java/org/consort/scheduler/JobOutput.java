@@ -4,10 +4,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * What a job has written to its standard output and standard error, together and in order.
+ * What a job has written to its standard output and standard error, merged in the order of writing.
  *
- * @param tail the last bytes, as many as its {@link JobLimits} allow; read-only
- * @param total how many bytes it has written in total
+ * @param tail the last bytes of the output, as many as the job's {@link JobLimits} allow; read-only
+ * @param total how many bytes the job has written in total
  */
 public record JobOutput(ByteBuffer tail, long total) {
 
@@ -16,13 +16,13 @@ public record JobOutput(ByteBuffer tail, long total) {
         tail = tail.asReadOnlyBuffer();
     }
 
-    /** The bytes. Each call returns a buffer with its own position. */
+    /** Returns the last bytes of the output. Each call returns a buffer with its own position. */
     @Override
     public ByteBuffer tail() {
         return tail.asReadOnlyBuffer();
     }
 
-    /** The bytes, decoded as UTF-8. */
+    /** Returns the last bytes of the output, decoded as UTF-8. */
     public String text() {
         return StandardCharsets.UTF_8.decode(tail()).toString();
     }

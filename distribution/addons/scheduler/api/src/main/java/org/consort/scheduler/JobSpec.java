@@ -15,18 +15,21 @@ import java.util.regex.Pattern;
  *
  * @param id identifies the job: 1 to 64 characters of {@code [A-Za-z0-9._-]}, chosen by the submitter
  * @param command the program and its arguments; they are not interpreted by a shell
- * @param directory the absolute path of a working directory on shared storage; empty for a directory of its own, which
- *     the scheduler keeps
- * @param environment environment variables, in addition to those of that container
- * @param limits the resources that it may use
- * @param target the members that may run it
- * @param after ids of jobs that must succeed before it starts; if one does not, this job is skipped
+ * @param directory the absolute path of a working directory on shared storage; empty to give the job a private
+ *     directory, which the scheduler manages
+ * @param environment environment variables, in addition to the variables of the container that runs the job
+ * @param limits the resources that the job may use
+ * @param target the members that may run the job
+ * @param after the ids of jobs that must succeed before this job starts; if one of them does not succeed, this job is
+ *     skipped
  * @param attempts the maximum number of starts. A job is started again only if its member is lost or stopped while
- *     running it, and a planned stop does not count. With 1 and no checkpoint, it runs at most once
- * @param ranks the number of slots that it needs at once, on one or more members: 1 to {@link #MAX_RANKS}. The command
- *     runs once, and starts the other processes, for example with {@code mpirun}. The loss of any of these members ends
- *     the attempt
- * @param checkpoint when its own directory is saved for later attempts; empty if each attempt starts from the input
+ *     running it, and a planned stop does not count as an attempt. With 1 attempt and no checkpoint, the job runs at
+ *     most once
+ * @param ranks the number of slots that the job needs at the same time, on one or more members: 1 to
+ *     {@link #MAX_RANKS}. The command runs once, and starts the other processes, for example with {@code mpirun}. The
+ *     loss of any of these members ends the attempt
+ * @param checkpoint when the job's private directory is saved for later attempts; empty if each attempt starts from the
+ *     input
  */
 public record JobSpec(
         String id,
@@ -52,9 +55,9 @@ public record JobSpec(
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     /**
-     * Copies the collections and checks everything.
+     * Copies the collections and validates all values.
      *
-     * @throws IllegalArgumentException says what is wrong
+     * @throws IllegalArgumentException if a value is invalid; the message explains why
      */
     public JobSpec {
         command = List.copyOf(command);
@@ -100,7 +103,7 @@ public record JobSpec(
         return id;
     }
 
-    /** A job that runs a program once, at any member, with a random id. */
+    /** Returns a job with a random id that runs a program once, at any member. */
     public static JobSpec of(String... command) {
         return new JobSpec(
                 UUID.randomUUID().toString().substring(0, 13),

@@ -9,7 +9,7 @@ import org.consort.Member;
 /**
  * The members at which a job may run.
  *
- * @param member the name of the only member; empty for any
+ * @param member the name of the only member that may run the job; empty for any member
  * @param properties properties that the member must have, for example {@code role → worker}
  */
 public record JobTarget(Optional<String> member, Map<String, String> properties) {
@@ -22,17 +22,17 @@ public record JobTarget(Optional<String> member, Map<String, String> properties)
         properties = Collections.unmodifiableMap(new TreeMap<>(properties));
     }
 
-    /** The member of this name. */
+    /** Returns a target that allows only the member with this name. */
     public static JobTarget member(String name) {
         return new JobTarget(Optional.of(name), Map.of());
     }
 
-    /** The members with these properties. */
+    /** Returns a target that allows the members with these properties. */
     public static JobTarget having(Map<String, String> properties) {
         return new JobTarget(Optional.empty(), properties);
     }
 
-    /** Whether the job may run at this member. */
+    /** Returns true if the job may run at the given member. */
     public boolean allows(Member candidate) {
         return member.map(candidate.name()::equals).orElse(true)
                 && candidate.properties().entrySet().containsAll(properties.entrySet());

@@ -14,9 +14,9 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p>The scheduler is an OSGi service with the property {@code consort.group}, on each node that has a configuration
  * {@code org.consort.scheduler-NAME.cfg}. All members give the same answers. No method blocks. A future that fails does
- * so with a {@link ConsortException}, which says whether anything was done. A {@link RejectedException} has a
- * {@link SchedulerError}. Methods throw {@link IllegalArgumentException} if an id is not {@linkplain JobSpec#checkId
- * valid}.
+ * so with a {@link ConsortException}, whose type indicates whether the request took effect. A {@link RejectedException}
+ * has a {@link SchedulerError}. Methods throw {@link IllegalArgumentException} if an id is not
+ * {@linkplain JobSpec#checkId valid}.
  *
  * <p>In a container, the service is registered when the node has joined its group. While the node rejoins, requests may
  * fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
@@ -32,23 +32,26 @@ public interface Scheduler {
     CompletableFuture<Job> submit(JobSpec spec);
 
     /**
-     * Queues a job with the files that it starts with. Completes when two members, or as many as its
-     * {@link CheckpointPolicy} says, have them on disk; or all members with a scheduler, if there are fewer. It is safe
-     * to try again with the same bytes.
+     * Queues a job together with the files that it starts with. Completes when enough members have the files on disk:
+     * two members, or the number in the job's {@link CheckpointPolicy}, or all members with a scheduler if there are
+     * fewer. It is safe to retry with the same bytes.
      *
-     * @param input an uncompressed tar archive of at most {@link #inputLimitBytes}, without links that leave it. It is
-     *     read on another thread, and not closed
+     * @param input an uncompressed tar archive of at most {@link #inputLimitBytes}, without links that point outside
+     *     the archive. The stream is read on another thread, and is not closed
      * @throws IllegalArgumentException if the job names a {@linkplain JobSpec#directory() directory}
      */
     CompletableFuture<Job> submit(JobSpec spec, InputStream input);
 
-    /** The size of the largest input that this member accepts now, given its settings and its free disk space. */
+    /**
+     * Returns the size of the largest input that this member currently accepts, given its settings and its free disk
+     * space.
+     */
     long inputLimitBytes();
 
     /**
-     * Writes one of a job's {@linkplain Job#archives() archives} in the tar format, on another thread. Any member can
-     * do that, if one that is running has a copy. If the archive is damaged, the future fails before the last bytes are
-     * written. The stream is not closed.
+     * Writes one of a job's {@linkplain Job#archives() archives} in the tar format, on another thread. This works at
+     * any member, as long as some running member has a copy. If the archive is damaged, the future fails before the
+     * last bytes are written. The stream is not closed.
      *
      * @param sha256 identifies the archive
      */
@@ -62,8 +65,8 @@ public interface Scheduler {
     CompletableFuture<Job> cancel(String id);
 
     /**
-     * Completes when the job has finished. Fails if there is no such job, or if it can't be read; the job itself is not
-     * affected.
+     * Returns a future that completes when the job has finished. The future fails if there is no such job, or if the
+     * job cannot be read; such a failure does not affect the job itself.
      */
     CompletableFuture<Job> finished(String id);
 
@@ -73,6 +76,9 @@ public interface Scheduler {
     /** Reads all jobs linearizably, in the order of their submission. */
     CompletableFuture<List<Job>> jobs();
 
-    /** The last output of a finished job, or of a job that runs at this member. Empty if there is none. */
+    /**
+     * Returns the end of the output of a finished job, or of a job that is running at this member. The result is empty
+     * if no output is available.
+     */
     CompletableFuture<Optional<JobOutput>> output(String id);
 }

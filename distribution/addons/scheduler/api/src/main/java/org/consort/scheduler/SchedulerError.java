@@ -2,7 +2,7 @@ package org.consort.scheduler;
 
 import org.consort.ErrorCode;
 
-/** Why the scheduler rejected a request. Nothing has changed. */
+/** The reason why the scheduler rejected a request. A rejected request has had no effect. */
 public enum SchedulerError implements ErrorCode {
     /** There is no job with this id, or it was removed. */
     NO_SUCH_JOB,
@@ -12,7 +12,7 @@ public enum SchedulerError implements ErrorCode {
     FULL,
     /** The input is too large, is not a tar archive, or has a file that is not allowed. */
     INVALID_INPUT,
-    /** The job has no such archive any more, or no running member has an intact copy. */
+    /** The job no longer has the requested archive, or no running member has an intact copy. */
     NO_ARCHIVE,
     /** This member is not in {@code security.operators}. */
     NOT_ALLOWED

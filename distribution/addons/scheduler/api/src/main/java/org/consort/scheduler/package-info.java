@@ -1,6 +1,6 @@
 /**
- * A job scheduler that survives crashes of its members: commands are submitted at any member, run at one, and the
- * result of each is recorded once.
+ * A job scheduler that survives crashes of its members: commands are submitted at any member, run at one member, and
+ * the result of each command is recorded once.
  *
  * <p>Start with {@link org.consort.scheduler.Scheduler}. All types in this package may be used from any thread.
  */

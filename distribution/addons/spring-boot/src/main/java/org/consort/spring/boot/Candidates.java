@@ -44,8 +44,8 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The application's candidates, one for each election that an annotation names. They start after the web server, and
- * withdraw before it stops.
+ * Manages the application's candidates for leadership, one for each election that a {@code @Leader} or
+ * {@code @IfLeader} annotation names. The candidates start after the web server, and withdraw before it stops.
  */
 final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
@@ -57,10 +57,13 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     private final SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("consort-withdrawal-");
     private final Duration timeout;
 
-    /** Whether this thread calls the listeners of a {@link LeadershipEvent}, for which the election waits. */
+    /**
+     * True while the current thread is calling the listeners of a {@link LeadershipEvent}. Such a thread must not wait
+     * for the election, because the election is waiting for the listeners.
+     */
     private final ThreadLocal<Boolean> isAnnouncing = ThreadLocal.withInitial(() -> false);
 
-    /** The {@link Leader} methods that were found at the start; null until then. */
+    /** The {@link Leader} methods that were found at startup; null until then. */
     private volatile @Nullable Set<Method> tasks;
 
     private volatile boolean isRunning;
@@ -72,8 +75,9 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     }
 
     /**
-     * A full search of Spring's own beans would slow down the start. Its package also has applications, such as
-     * PetClinic.
+     * Returns the methods of a type that have the annotation. Types in Spring's packages get only a quick check first,
+     * because a full search of Spring's own beans would slow down the startup. They cannot be skipped entirely, because
+     * those packages also contain applications, such as PetClinic.
      */
     static <A extends Annotation> Map<Method, A> annotatedMethods(Class<?> type, Class<A> annotation) {
         MethodIntrospector.MetadataLookup<A> lookup =
@@ -85,7 +89,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                 : MethodIntrospector.selectMethods(type, lookup);
     }
 
-    /** Whether Spring calls this method when it creates or destroys a bean. Such calls bypass proxies. */
+    /** Returns true if Spring calls this method when it creates or destroys a bean. Such calls bypass proxies. */
     static boolean isLifecycleCallback(Method method, Class<?> type) {
         return AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PostConstruct")
                 || AnnotatedElementUtils.isAnnotated(method, "jakarta.annotation.PreDestroy")
@@ -94,7 +98,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                                 callback -> callback.isAssignableFrom(type) && ClassUtils.hasMethod(callback, method));
     }
 
-    /** Looks at the types of the beans, so that lazy ones take part too. */
+    /**
+     * Finds the annotated methods. It inspects the types of the beans instead of their instances, so that lazy beans
+     * take part in elections too.
+     */
     @Override
     public void afterSingletonsInstantiated() {
         Set<Method> found = new HashSet<>();
@@ -112,8 +119,8 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
     }
 
     /**
-     * Refuses a bean whose {@link Leader} method was hidden behind its declared type at the start, and so would never
-     * run.
+     * Rejects a {@link Leader} method that was not found at startup, because the declared type of its lazy bean does
+     * not have the method. Such a method would never run.
      */
     void checkKnown(Method method, Leader election) {
         Set<Method> known = tasks;
@@ -135,7 +142,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         return context.getEnvironment().resolveRequiredPlaceholders(election);
     }
 
-    /** Proceeds with a call if this instance leads, or comes to lead while nobody does. */
+    /**
+     * Proceeds with a call if this instance is the leader. If there is no leader, waits for the election, and proceeds
+     * if this instance wins it.
+     */
     void callIfLeader(Method method, MethodInvocation invocation) throws Throwable {
         String election =
                 resolve(Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, IfLeader.class))
@@ -167,7 +177,7 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                 .isEmpty();
     }
 
-    /** Returns false at the deadline, or after an interrupt. */
+    /** Waits for the future. Returns false if the deadline passes first, or if the thread is interrupted. */
     private static boolean await(CompletableFuture<Void> change, long endNanos) {
         try {
             change.get(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
@@ -191,7 +201,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         withdraw().join();
     }
 
-    /** Does not block, so that Spring's timeout applies to a method that does not end. */
+    /**
+     * Withdraws the candidates without blocking, so that Spring's shutdown timeout applies if a leader's method does
+     * not return.
+     */
     @Override
     public void stop(Runnable stopped) {
         withdraw().thenRun(stopped);
@@ -219,10 +232,13 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
         private volatile @Nullable Term term;
         private volatile Registration registration = () -> {};
 
-        /** The scheduled methods that have given up since there last was a leader, and when that was last logged. */
+        /**
+         * The scheduled methods that have stopped waiting for a leader since there last was one, each with the time of
+         * its last warning.
+         */
         private final Map<Method, Long> warnedNanos = new ConcurrentHashMap<>();
 
-        /** Completes when it is worth checking again who leads. */
+        /** Completes when the leadership may have changed, so that waiting calls check it again. */
         private final AtomicReference<CompletableFuture<Void>> change =
                 new AtomicReference<>(new CompletableFuture<>());
 
@@ -232,7 +248,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
             this.election = LeaderElection.of(group, name);
         }
 
-        /** Returns false if no instance has led within this time. */
+        /**
+         * Runs the call if this instance leads, or skips it if another instance leads. Returns false if there was no
+         * leader within the given time.
+         */
         boolean call(MethodInvocation invocation, long waitNanos) throws Throwable {
             long endNanos = System.nanoTime() + waitNanos;
             while (true) {
@@ -265,7 +284,10 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                     && Stream.of(ThreadRole.values()).noneMatch(ThreadRole::isCurrent);
         }
 
-        /** A call that closes the context can't finish first. */
+        /**
+         * Prepares for the shutdown, and wakes the waiting calls. The term must not wait for the current thread,
+         * because a call that is itself closing the context cannot finish first.
+         */
         void stopping() {
             Term current = term;
             if (current != null) {
@@ -319,10 +341,11 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
             };
         }
 
-        /** Leadership is not released before this returns. */
+        /** Runs one term as the leader. Leadership is not released before this method returns. */
         private void lead(Grant grant, CompletableFuture<Void> withdrawn) throws Exception {
             Term current = new Term(grant);
-            // The application may swallow the interrupt that ends the term.
+            // Signal the loss of leadership through a future too, because the application may swallow the interrupt
+            // that ends the term.
             CompletableFuture<Void> lost = new CompletableFuture<>();
             grant.onLost(why -> {
                 current.interruptCalls();
@@ -338,7 +361,8 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
                 CompletableFuture.anyOf(withdrawn, lost).get();
             } finally {
                 current.close();
-                // The interrupt that ends the term may still be on its way, and must not hit a listener that cleans up.
+                // Publish the event on another thread. The interrupt that ends the term may still arrive at this
+                // thread, and must not disturb a listener that is cleaning up.
                 CompletableFuture.runAsync(() -> announce(false, grant), threads)
                         .join();
             }

@@ -45,7 +45,10 @@ public class ConsortAutoConfiguration {
         return properties.startNode();
     }
 
-    /** Never lazy, because the other members count on this one. */
+    /**
+     * Joins the group. The bean is never lazy, because the other members depend on this member joining, for example for
+     * a majority.
+     */
     @Bean
     @Lazy(false)
     @ConditionalOnMissingBean
@@ -53,7 +56,10 @@ public class ConsortAutoConfiguration {
         return properties.join(node);
     }
 
-    /** An injected list would lack the groups that are not default candidates. */
+    /**
+     * Collects all groups from the bean factory, because an injected list would lack the group beans that are not
+     * default candidates.
+     */
     @Bean
     Groups consortGroups(ListableBeanFactory beans) {
         return new Groups(List.copyOf(beans.getBeansOfType(Group.class).values()));

@@ -24,8 +24,8 @@ import org.springframework.lang.Nullable;
 import org.springframework.util.StringUtils;
 
 /**
- * The Actuator endpoint with the lists of the console. It can force a group, or change its voters, only if
- * {@code management.endpoint.consort.access} is {@code unrestricted}.
+ * The Actuator endpoint that serves the same lists as Consort's console. It can force a group, or change its voters,
+ * only if {@code management.endpoint.consort.access} is {@code unrestricted}.
  */
 @WebEndpoint(id = "consort", defaultAccess = Access.READ_ONLY)
 public class ConsortEndpoint {
@@ -40,13 +40,13 @@ public class ConsortEndpoint {
         this.groups = groups;
     }
 
-    /** The state of each group, and the names of the lists. */
+    /** Returns the state of each group, and the names of the available lists. */
     @ReadOperation
     public Map<String, Object> groups() {
         return Map.of("groups", groups.details(), "lists", Inventory.LISTS);
     }
 
-    /** A {@linkplain Inventory#read page of a list}. */
+    /** Returns a {@linkplain Inventory#read page of a list}. */
     @ReadOperation
     public WebEndpointResponse<Map<String, Object>> list(
             @Selector String group,
@@ -73,9 +73,10 @@ public class ConsortEndpoint {
 
     /**
      * {@linkplain org.consort.GroupAdmin#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the
-     * instances in reach. What only the others have is lost.
+     * instances that are reachable. Data that only the other instances have is lost.
      *
-     * @param force must be true. A request without a body could come from a form of another web site
+     * @param force must be true. It forces the request to have a body, because a request without a body could be forged
+     *     by a form on another web site
      */
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> force(@Selector String group, boolean force) {
@@ -94,7 +95,7 @@ public class ConsortEndpoint {
 
     /**
      * {@linkplain org.consort.GroupAdmin#changeVoters Changes the voters} of a durable group, and returns their names.
-     * To give a vote to a voter's new disk, name the voter in both parameters.
+     * To restore the vote of a voter that has a new disk, name the voter in both {@code remove} and {@code add}.
      *
      * @param list must be {@code voters}
      * @param remove names of voters, separated by commas

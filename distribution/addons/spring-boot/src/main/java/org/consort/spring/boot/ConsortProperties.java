@@ -32,7 +32,10 @@ import org.springframework.boot.context.properties.source.UnboundElementsSourceF
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
-/** Translates the properties {@code consort.*} into Consort's own settings, which Consort checks. */
+/**
+ * Translates the Spring properties {@code consort.*} into Consort's own settings. Consort itself validates those
+ * settings.
+ */
 final class ConsortProperties {
 
     private static final Logger LOG = LoggerFactory.getLogger(ConsortProperties.class);
@@ -69,7 +72,8 @@ final class ConsortProperties {
             refuseMisspeltSeeds(environment);
         }
         group.putAll(values.group());
-        // A list arrives as seeds.0 and seeds.1, mixed from all sources. Bound as a list, it comes from only one.
+        // In the map, a list appears as seeds.0, seeds.1 and so on, merged from all property sources. Bind it again as
+        // a list, so that it comes from only one source.
         for (String key : values.group().keySet()) {
             if (key.matches(".+\\.\\d+")) {
                 String list = key.substring(0, key.lastIndexOf('.'));
@@ -84,7 +88,10 @@ final class ConsortProperties {
         }
     }
 
-    /** The binder ignores other prefixes, and unknown environment variables and system properties. */
+    /**
+     * Rejects properties that look like a misspelling of {@code consort.group.seeds}. Spring's binder would ignore them
+     * if they have another prefix, or are environment variables or system properties.
+     */
     private static void refuseMisspeltSeeds(Environment environment) {
         Pattern seeds = Pattern.compile("(consort.*|group.?)seeds");
         for (var source : ConfigurationPropertySources.get(environment)) {
@@ -100,12 +107,15 @@ final class ConsortProperties {
         }
     }
 
-    /** Spring closes the node, after the beans that use it. */
+    /** Starts the node without a shutdown hook, because Spring closes the node after the beans that use it. */
     Node startNode() {
         return checked(() -> Node.start(nodeSettings().shutdownHook(false)));
     }
 
-    /** Does not wait for the group. Instances that start one after another would wait forever. */
+    /**
+     * Starts to join the group, but does not wait until it has joined. If instances are started one after another, the
+     * first one would otherwise wait forever.
+     */
     Group join(Node node) {
         return checked(() -> node.join(groupSettings()));
     }
@@ -115,13 +125,13 @@ final class ConsortProperties {
             return NodeSettings.named("local").with("tcp", "port", "0");
         }
         Map<String, String> properties = new TreeMap<>(values.node().properties());
-        // Otherwise, the consoles of containers would link to one here.
+        // Declare that this node has no console. Otherwise the consoles of other members would link to one here.
         properties.putIfAbsent("console", "none");
         NodeSettings settings = new NodeSettings(nodeName(), properties, values.transports());
         return values.data().isEmpty() ? settings : settings.data(Path.of(values.data()));
     }
 
-    /** The default is the TCP address, which no other node has. */
+    /** Returns the node's name. By default, the name is derived from the node's TCP address, which is unique. */
     private String nodeName() {
         if (!values.node().name().isEmpty()) {
             return values.node().name();
@@ -155,7 +165,8 @@ final class ConsortProperties {
         Map<String, String> settings = new TreeMap<>(group);
         settings.keySet().removeAll(Set.of("name", "protocol", "transport", "seeds"));
         for (String key : settings.keySet()) {
-            // Consort ignores these, so a group that was meant to be durable would run in memory.
+            // Reject settings for a protocol that is not in use. Consort would ignore them, so a group that was meant
+            // to be durable would run in memory.
             if (key.matches("(ring|quorum)\\..*") && !key.startsWith(protocol + ".")) {
                 throw new ConsortPropertyException(
                         "consort.group." + key,
@@ -171,18 +182,22 @@ final class ConsortProperties {
         return new GroupSettings(defaults.name(), protocol, transport, seeds(), settings);
     }
 
-    /** So an instance never joins the group of another application that has got one of its addresses. */
+    /**
+     * Derives the group's name from the application's name, so that an instance never joins the group of another
+     * application that has taken over one of its seed addresses.
+     */
     private String defaultGroupName() {
         if (application.matches("[\\w.-]{0," + MemberId.NAME_LIMIT + "}")) {
             return application.isEmpty() ? "main" : application;
         }
-        // The hash keeps names apart that differ only in what is left out.
+        // Append a hash, so that application names that differ only in replaced or truncated characters give different
+        // group names.
         String hash = "-%08x".formatted(application.hashCode());
         String valid = application.replaceAll("[^\\w.-]", "-");
         return valid.substring(0, Math.min(valid.length(), MemberId.NAME_LIMIT - hash.length())) + hash;
     }
 
-    /** How long a call of an {@link IfLeader} method waits for the election. */
+    /** Returns how long a call of an {@link IfLeader} method waits for the election. */
     Duration leaderTimeout() {
         return values.leader().timeout();
     }
@@ -214,8 +229,8 @@ final class ConsortProperties {
     }
 
     /**
-     * The properties that one of Consort's messages is about: those whose keys it quotes, or else those whose values it
-     * has.
+     * Returns the names of the properties that one of Consort's error messages refers to: the properties whose keys the
+     * message quotes or, if there are none, the properties whose values it contains.
      */
     private String propertiesIn(String message) {
         Map<String, String> all =

@@ -3,7 +3,7 @@ package org.consort.spring.boot;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Consort can't start with these properties. */
+/** Thrown if Consort cannot start because of invalid or missing properties. */
 final class ConsortPropertyException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

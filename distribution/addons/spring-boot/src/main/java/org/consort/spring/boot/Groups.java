@@ -11,10 +11,11 @@ import org.consort.Member;
 record Groups(List<Group> all) {
 
     /**
-     * The health status of the worst group. It is meant for readiness, so it stays UP once a node has had the group's
-     * data. All instances block together, and would take the whole application out of service. An instance is out of
-     * service while a part of a model has failed or is starting, or while the group runs without this instance's vote,
-     * so that a rollout stops there.
+     * Returns the health status of the least healthy group. The status is meant for a readiness probe, so it stays UP
+     * once a node has received the group's data, even if the group blocks: all instances block together, and would
+     * otherwise take the whole application out of service. An instance is out of service while a part of a model has
+     * failed or is starting, or while the group runs without this instance's vote, so that a rolling deployment stops
+     * at that instance.
      */
     String status() {
         if (all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {
@@ -27,7 +28,7 @@ record Groups(List<Group> all) {
         if (status.state() == Group.State.ACTIVE) {
             return status.isReady();
         }
-        // A durable group runs without the vote of a node that is rejoining.
+        // A node that is rejoining a durable group is out of service, because the group runs without its vote.
         boolean isOutsideDurableGroup =
                 status.state() == Group.State.JOINING && !status.voters().isEmpty();
         return status.view().isPresent() && status.areModelsReady() && !isOutsideDurableGroup;
@@ -37,7 +38,7 @@ record Groups(List<Group> all) {
         return all.stream().filter(group -> group.name().equals(name)).findFirst();
     }
 
-    /** A summary of each group, by its name. */
+    /** Returns a summary of each group, by the group's name. */
     Map<String, Object> details() {
         Map<String, Object> details = new TreeMap<>();
         for (Group group : all) {

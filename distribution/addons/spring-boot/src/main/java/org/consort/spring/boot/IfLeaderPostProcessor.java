@@ -16,7 +16,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.function.SingletonSupplier;
 
-/** Puts a proxy before beans with {@link IfLeader} methods, whether or not the application has enabled AOP. */
+/** Wraps beans that have {@link IfLeader} methods in a proxy, whether or not the application has enabled AOP. */
 final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
     private static final long serialVersionUID = 1L;
@@ -32,7 +32,8 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
         };
         advisor = new DefaultPointcutAdvisor(new AnnotationMatchingPointcut(null, IfLeader.class, true), interceptor);
         setProxyTargetClass(true);
-        // Outside of a transaction, so that its commit is part of the call, but on the thread that @Async chooses.
+        // Order this advice outside @Transactional, so that the commit is part of the guarded call, but inside @Async,
+        // so that it runs on the thread that executes the method.
         setBeforeExistingAdvisors(true);
         setOrder(LOWEST_PRECEDENCE - 1);
     }
@@ -50,7 +51,10 @@ final class IfLeaderPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
         return AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
     }
 
-    /** A method that the proxy can't intercept would run on every instance. */
+    /**
+     * Returns true if the type has {@code @IfLeader} methods. Throws if the proxy cannot intercept one of them, because
+     * that method would run on every instance.
+     */
     @Override
     protected boolean isEligible(Class<?> type) {
         Set<Method> methods = Candidates.annotatedMethods(type, IfLeader.class).keySet();

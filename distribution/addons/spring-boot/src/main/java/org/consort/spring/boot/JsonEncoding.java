@@ -35,19 +35,19 @@ final class JsonEncoding implements ValueEncoding {
 
     private final Supplier<Mapper> mapper;
 
-    /** The mapper is looked up when it is first needed. */
+    /** Creates the encoding. The application's mapper is looked up only when it is first needed. */
     JsonEncoding(BeanFactory beans) {
         mapper = SingletonSupplier.of(() -> find(beans));
     }
 
-    /** What Jackson 2 and 3 have in common. */
+    /** A common interface for the mappers of Jackson 2 and Jackson 3. */
     private interface Mapper {
         byte[] write(@Nullable Object value, Type type) throws IOException;
 
         @Nullable
         Object read(byte[] json, Type type) throws IOException;
 
-        /** Returns the argument of {@link JsonLeaves}. */
+        /** Parses JSON into the tree of maps, lists and values that {@link JsonLeaves} takes. */
         @Nullable
         Object tree(byte[] json) throws IOException;
     }
@@ -79,7 +79,10 @@ final class JsonEncoding implements ValueEncoding {
         }
     }
 
-    /** Jackson can write values that it can't read, or reads only in part. They must not be stored. */
+    /**
+     * Writes a value after checking that it survives a round trip. Jackson can write values that it cannot read back,
+     * or reads back only in part, and such values must not be stored.
+     */
     @Override
     public void write(@Nullable Object value, Type type, OutputStream out) throws IOException {
         byte[] json;
@@ -105,12 +108,18 @@ final class JsonEncoding implements ValueEncoding {
         out.write(json);
     }
 
-    /** The JDK's own subclasses, such as {@code Timestamp}, have serializers that cover them. */
+    /**
+     * Returns true if the value belongs to a subclass that was lost when the value was read back. Subclasses of JDK
+     * types, such as {@code Timestamp}, do not count, because Jackson's serializers handle them.
+     */
     private static boolean isSubclass(Object value, Object read) {
         return !value.getClass().isInstance(read) && !read.getClass().getName().startsWith("java.");
     }
 
-    /** Jackson converts between types, and would read a number as an enum's ordinal, or milliseconds as seconds. */
+    /**
+     * Reads a value, and rejects it if a property was written with another type. Jackson would silently convert it, for
+     * example by reading a number as an enum's ordinal, or milliseconds as seconds.
+     */
     @Override
     public @Nullable Object read(ByteBuffer in, Type type) {
         byte[] json = new byte[in.remaining()];

@@ -8,7 +8,10 @@ import org.consort.objects.Codec;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 
-/** Gives each {@link Group} bean the {@link JsonEncoding}, before another bean can create a map in it. */
+/**
+ * Registers the {@link JsonEncoding} as the fallback encoding of each {@link Group} bean, before another bean can
+ * create a map in that group.
+ */
 final class JsonFallback implements BeanPostProcessor, AutoCloseable {
 
     private final JsonEncoding encoding;

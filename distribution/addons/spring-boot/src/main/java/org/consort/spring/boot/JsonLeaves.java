@@ -12,15 +12,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The values in a JSON document by their paths, without nulls. The elements of an array share a path, because a set has
- * no order.
+ * The non-null leaf values of a JSON document, by their paths. All elements of an array share one path, because the
+ * array may represent a set, whose order is undefined.
  */
 final class JsonLeaves {
 
     private final Map<String, Set<Object>> leaves = new TreeMap<>();
 
     /**
-     * @param tree maps, lists, strings, booleans and numbers, of which those with a fraction are {@link BigDecimal}s
+     * Collects the leaf values of a parsed document.
+     *
+     * @param tree consists of maps, lists, strings, booleans and numbers; numbers with a fraction must be
+     *     {@link BigDecimal}s
      */
     JsonLeaves(@Nullable Object tree) {
         add("$", tree);
@@ -37,7 +40,7 @@ final class JsonLeaves {
         }
     }
 
-    /** The first path with a value that the other document lacks. */
+    /** Returns the first path at which this document has a value that the other document lacks. */
     Optional<String> lostIn(JsonLeaves other) {
         return leaves.entrySet().stream()
                 .filter(leaf ->
@@ -46,7 +49,7 @@ final class JsonLeaves {
                 .findFirst();
     }
 
-    /** The first path at which both documents have values, but of different types. */
+    /** Returns the first path at which both documents have values, but of different types. */
     Optional<String> retypedIn(JsonLeaves other) {
         return leaves.keySet().stream()
                 .filter(path -> other.leaves.containsKey(path) && Collections.disjoint(types(path), other.types(path)))

@@ -9,17 +9,19 @@ import org.consort.objects.Grant;
 
 /**
  * Runs a method of a bean each time that this instance becomes the leader of an election. An election has at most one
- * such method. It returns {@code void}, and has no parameter or a {@link Grant}.
+ * such method. The method must return {@code void}, and take either no parameter or a {@link Grant}.
  *
- * <p>The method has its own thread, which is interrupted when leadership is lost or the application stops. It must then
- * end. If it returns earlier, the instance remains leader. If it throws, the instance steps down, and enters the
- * election again after a second.
+ * <p>The method has its own thread, which is interrupted when leadership is lost or the application stops. The method
+ * must then return. If it returns earlier, the instance remains leader. If it throws, the instance steps down, and
+ * enters the election again after a second.
  */
 @Documented
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 public @interface Leader {
 
-    /** The name of the election. The annotations of an application that have the same name share one candidate. */
+    /**
+     * The name of the election. Within an application, all annotations that name the same election share one candidate.
+     */
     String value();
 }

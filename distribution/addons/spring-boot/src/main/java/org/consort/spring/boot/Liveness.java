@@ -20,19 +20,22 @@ import org.springframework.boot.availability.LivenessState;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Fails the application's liveness while only a restart can help: a member has ended unasked, or is stuck. It polls,
- * because after an {@code OutOfMemoryError} an event may never arrive.
+ * Marks the application's liveness as broken while only a restart can help, because a member has left its group
+ * unexpectedly or is stuck. It polls, because after an {@code OutOfMemoryError}, an event may never be delivered.
  *
- * <p>That error can break any thread or library without a trace. So once the heap has been full, each member has to
- * show that it still works, by completing reads. A blocked member is exempt, because it may have the only copy of the
- * state; so is one that still waits for its group.
+ * <p>That error can break any thread or library without leaving a trace. So once the heap has been full, each member
+ * must prove that it still works by completing reads. A blocked member is exempt, because it may have the only copy of
+ * the state. A member that has not joined its group yet is exempt too.
  */
 final class Liveness implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Liveness.class);
     private static final long PERIOD_MILLIS = 500;
 
-    /** Counted in checks, so that a pause of the whole process counts once. */
+    /**
+     * The number of consecutive failed checks after which a member counts as stuck. Checks are counted instead of time,
+     * so that a pause of the whole process counts only once.
+     */
     private static final int STUCK_CHECKS = 30;
 
     private final List<Group> groups;
@@ -43,8 +46,8 @@ final class Liveness implements AutoCloseable {
     private final Map<Group, CompletableFuture<?>> reads = new HashMap<>();
 
     /**
-     * The JVM clears soft references before it throws an {@code OutOfMemoryError}. Until then, each check keeps this
-     * one in use.
+     * Detects that the heap has been full, because the JVM clears soft references before it throws an
+     * {@code OutOfMemoryError}. Each check reads the reference, which keeps it from being cleared earlier.
      */
     private final SoftReference<Object> heapHasRoom = new SoftReference<>(new Object());
 
@@ -63,7 +66,10 @@ final class Liveness implements AutoCloseable {
         checks = Daemons.start(this::watch, "consort-liveness");
     }
 
-    /** An executor needs memory to wait for its next task, and may lose its thread without that. */
+    /**
+     * Runs the checks in a plain loop instead of on an executor. An executor allocates memory to wait for its next
+     * task, and may lose its thread if the heap is full.
+     */
     private void watch() {
         try {
             while (true) {
@@ -104,7 +110,10 @@ final class Liveness implements AutoCloseable {
         }
     }
 
-    /** Boot reports CORRECT when the application has started, which may be after the failure. */
+    /**
+     * Returns true if the liveness is currently reported as broken. It queries Spring Boot, because Boot resets the
+     * state to CORRECT when the application has started, which may be after the failure.
+     */
     private boolean isBroken() {
         ApplicationAvailability present = availability.getIfUnique();
         return present == null ? hasFailedLiveness : present.getLivenessState() == LivenessState.BROKEN;
@@ -133,7 +142,7 @@ final class Liveness implements AutoCloseable {
         return checksWithoutRead >= STUCK_CHECKS ? "its heap was full, and its member has stopped working" : "";
     }
 
-    /** Returns whether the last read has succeeded. Starts the next one, unless it is still pending. */
+    /** Returns true if the last read has succeeded. Starts the next read, unless the last one is still pending. */
     private boolean hasRead(Group group) {
         CompletableFuture<?> last = reads.get(group);
         if (last != null && !last.isDone()) {

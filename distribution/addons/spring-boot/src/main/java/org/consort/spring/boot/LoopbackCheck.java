@@ -10,15 +10,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Refuses a node that only its own machine can reach, if its seeds are elsewhere. It would wait for ever. */
+/**
+ * Rejects a node that listens only on the loopback address if its seeds are on other machines. Such a node would wait
+ * for its group forever.
+ */
 final class LoopbackCheck {
 
     private LoopbackCheck() {}
 
-    /** @throws ConsortPropertyException if the transport listens on loopback, and one of its seeds does not */
+    /**
+     * Checks that the machines at the seeds can reach this node.
+     *
+     * @throws ConsortPropertyException if the transport listens on a loopback address, and one of the seeds is not a
+     *     loopback address
+     */
     static void check(String transport, Map<String, String> settings, List<String> seeds) {
         String bind = settings.getOrDefault("bind", "127.0.0.1");
-        // A proxy on this machine may pass connections on.
+        // If both 'bind' and 'advertised' are set, a proxy on this machine may be forwarding connections to the
+        // loopback address.
         if (settings.keySet().containsAll(List.of("bind", "advertised")) || !isLoopback(bind)) {
             return;
         }
@@ -42,12 +51,15 @@ final class LoopbackCheck {
                     .filter(line -> !line.isEmpty())
                     .map(line -> line.replaceFirst(":\\d+$", ""));
         } catch (IOException e) {
-            // The file may be written later. Until then, the status names it.
+            // The seeds file may be written later. Until then, the group's status reports the missing file.
             return Stream.empty();
         }
     }
 
-    /** A name that is not known yet is that of a service, or of another machine. */
+    /**
+     * Returns true if the host resolves to a loopback address. A name that cannot be resolved yet is assumed to belong
+     * to a service or to another machine.
+     */
     private static boolean isLoopback(String host) {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();

@@ -14,7 +14,7 @@ final class Term {
     private final Grant grant;
     private final Lock lock = new ReentrantLock();
     private final Condition returned = lock.newCondition();
-    /** A thread is listed once for each nested call. */
+    /** The threads that are running a call in this term. A thread is listed once for each nested call. */
     private final List<Thread> callers = new ArrayList<>();
 
     private boolean isClosed;
@@ -23,7 +23,7 @@ final class Term {
         this.grant = grant;
     }
 
-    /** Proceeds with a call. Returns false if the term is over. */
+    /** Proceeds with a call and returns true, or returns false without calling if the term is over. */
     boolean call(MethodInvocation invocation) throws Throwable {
         if (!enter()) {
             return false;
@@ -39,7 +39,10 @@ final class Term {
         }
     }
 
-    /** Whether the end of this term waits for the current thread. */
+    /**
+     * Returns true if the current thread is running a call in this term, so that the term cannot end before that call
+     * returns.
+     */
     boolean isInCall() {
         lock.lock();
         try {
@@ -53,14 +56,15 @@ final class Term {
         Thread thread = Thread.currentThread();
         lock.lock();
         try {
-            // A call that is allowed to finish needs its nested calls.
+            // After the term is closed, a call that is still running may make nested calls, because it needs them to
+            // finish.
             return grant.isValid() && (!isClosed || callers.contains(thread)) && callers.add(thread);
         } finally {
             lock.unlock();
         }
     }
 
-    /** The end of this term no longer waits for the current thread. */
+    /** Stops tracking the current thread's calls, so that the end of this term no longer waits for them. */
     void disregardCaller() {
         locked(() -> {
             callers.removeIf(Thread.currentThread()::equals);
@@ -72,7 +76,7 @@ final class Term {
         locked(() -> callers.forEach(Thread::interrupt));
     }
 
-    /** Refuses new calls, and waits for those that run. */
+    /** Rejects new calls, and waits for the running calls to return. */
     void close() {
         locked(() -> {
             isClosed = true;

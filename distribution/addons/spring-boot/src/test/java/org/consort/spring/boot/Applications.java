@@ -12,7 +12,7 @@ final class Applications implements AutoCloseable {
 
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
 
-    /** The properties are separated by spaces. */
+    /** Starts an application with the given properties, which are separated by spaces. */
     ConfigurableApplicationContext start(String properties, Class<?>... beans) {
         return start(
                 new SpringApplicationBuilder(beans).properties(StringUtils.tokenizeToStringArray(properties, " ")));

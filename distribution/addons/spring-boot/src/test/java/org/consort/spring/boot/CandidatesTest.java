@@ -80,7 +80,7 @@ class CandidatesTest {
         }
     }
 
-    /** Swallows the interrupt, as careless code does. */
+    /** Blocks until the thread is interrupted, and then swallows the interrupt, as careless application code does. */
     private static void awaitInterrupt() {
         assertThrows(InterruptedException.class, new CountDownLatch(1)::await);
     }
@@ -268,7 +268,7 @@ class CandidatesTest {
     void scheduled_methods_wait_for_a_leader_only_once_and_do_not_delay_other_jobs_again() throws Exception {
         applications.start(ALONE + " consort.leader.timeout=500ms", TwoJobs.class);
 
-        // If each round waited, this would take 200 s.
+        // If every scheduled call waited for the leader timeout, this would take 200 s.
         Await.until("200 runs", () -> EVENTS.size() >= 200);
     }
 

@@ -26,7 +26,10 @@ class JsonEncodingTest {
     @AutoClose
     private final Applications applications = new Applications();
 
-    /** Both mappers let the bytes choose any class. */
+    /**
+     * This mapper and the one for Jackson 3 both enable default typing, which lets the stored bytes choose any class to
+     * instantiate.
+     */
     static class Jackson2 {
         @Bean
         com.fasterxml.jackson.databind.ObjectMapper mapper() {

@@ -19,7 +19,7 @@ class MetadataTest {
 
     private final Map<String, String> properties = new TreeMap<>();
 
-    /** Adds the settings between two places of a page. */
+    /** Adds the settings from the tables between two markers in a page of the documentation. */
     private void add(String prefix, String page, String from, String to) throws IOException {
         String text = Files.readString(Path.of("../../../docs", page));
         int start = text.indexOf(from);

@@ -9,7 +9,7 @@ import org.consort.objects.LockLostException;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
- * Gives Spring Integration the {@link DistributedLock}s of a group. Thread-safe.
+ * Provides the {@link DistributedLock}s of a group to Spring Integration. Thread-safe.
  *
  * <p>A lock is held for as long as its member is in the group, so there is no time to live to renew, and no cache to
  * expire. A holder that was cut off gets a {@link LockLostException} when it unlocks, or locks again.
@@ -29,8 +29,8 @@ public final class ConsortLockRegistry implements LockRegistry {
      * Returns the lock of this name. A key that is not a valid name, for example because it exceeds 256 bytes, is
      * replaced with its hash.
      *
-     * @throws IllegalArgumentException if the key is not a string. The text of other objects may differ between
-     *     processes
+     * @throws IllegalArgumentException if the key is not a string. Other objects are rejected because their string form
+     *     may differ between processes
      */
     @Override
     public DistributedLock obtain(Object key) {

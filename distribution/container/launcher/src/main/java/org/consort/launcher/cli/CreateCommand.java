@@ -72,7 +72,9 @@ record CreateCommand(Path base, Path home, CommandLine line) {
         }
     }
 
-    /** Without a secret, every user of this machine could join the group. */
+    /**
+     * Configures encryption with a shared secret. Without a secret, every user of this machine could join the group.
+     */
     private void protect(EtcFolder draft) throws IOException {
         Path source =
                 line.has("--secrets") ? Path.of(line.value("--secrets").orElseThrow()) : defaultSecrets(draft.home());
@@ -90,7 +92,7 @@ record CreateCommand(Path base, Path home, CommandLine line) {
                             + " must have NAME = SECRET lines, with a name of letters, digits and . _ -, and a secret of at least 32 characters: 'openssl rand -hex 32' generates one");
         }
         draft.set(GROUP, Map.of("security", "encrypted"));
-        // Not in etc, which may be mounted read-only and belong to another user.
+        // Keep the secrets file outside etc, because etc may be mounted read-only and belong to another user.
         draft.set(GROUP, Map.of("security.secrets", "secrets"));
         Path target = home.resolve("secrets");
         if (Files.exists(target) && Files.mismatch(source, target) >= 0) {
@@ -100,7 +102,7 @@ record CreateCommand(Path base, Path home, CommandLine line) {
         Files.move(Files.write(copy, Files.readAllBytes(source)), target, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Returns the file that all homes of this user share, and creates it if it does not exist. */
+    /** Returns the secrets file that all homes of this user share, and creates the file if it does not exist. */
     private Path defaultSecrets(Path draft) throws IOException {
         String config = System.getenv().getOrDefault("XDG_CONFIG_HOME", "");
         String user = System.getenv().getOrDefault("HOME", "");
@@ -134,7 +136,7 @@ record CreateCommand(Path base, Path home, CommandLine line) {
             Files.createLink(
                     file, Files.writeString(temporary, "k1 = " + HexFormat.of().formatHex(secret) + "\n"));
         } catch (FileAlreadyExistsException e) {
-            // Another 'create' was faster, and both use its secret.
+            // A concurrent 'create' command wrote the file first. Both commands use its secret.
         } finally {
             Files.delete(temporary);
         }

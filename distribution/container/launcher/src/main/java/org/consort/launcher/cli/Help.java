@@ -12,7 +12,10 @@ import org.consort.commands.CommandLine;
 /** The help and the completions of the command line. */
 final class Help {
 
-    /** The commands that the launcher runs itself: a usage, which defines the options, a summary, and any details. */
+    /**
+     * The commands that the launcher runs itself. Each entry has a usage line, which also defines the options, a
+     * summary line, and optional details.
+     */
     static final List<String> COMMANDS = List.of("""
         create [--name NAME] [--port PORT] [--seeds ADDRESSES] [--secrets FILE] [--home DIR]
         Create a home for a container
@@ -93,7 +96,7 @@ final class Help {
         help [COMMAND]
         List the commands, or explain one""".split("\n\n"));
 
-    /** Selects the node for a command of the {@link CommandCatalogue}. */
+    /** The options that select the node for a command of the {@link CommandCatalogue}. */
     static final String NODE_OPTIONS = " [--home DIR] [--at HOST:PORT] [--token FILE]";
 
     static final String NODE_HELP = """
@@ -121,7 +124,10 @@ final class Help {
 
     private final List<Tool> tools;
 
-    /** Most of the launcher's own commands never ask for it, and so need not load the API. */
+    /**
+     * Supplies the command catalogue lazily. Most of the launcher's own commands never use it, and so do not have to
+     * load the API.
+     */
     private final Supplier<CommandCatalogue> catalogue;
 
     private Help(List<Tool> tools, Supplier<CommandCatalogue> catalogue) {
@@ -129,7 +135,7 @@ final class Help {
         this.catalogue = catalogue;
     }
 
-    /** Knows the commands of all jars on the class path. */
+    /** Returns the help for the commands of all jars on the class path. */
     static Help installed() {
         CommandCatalogue all = CommandCatalogue.onClassPath();
         return new Help(
@@ -140,7 +146,10 @@ final class Help {
                 () -> all);
     }
 
-    /** Knows this command if it is installed. Searching the class path takes time, so the core's commands avoid it. */
+    /**
+     * Returns a help that includes the given command if the command is installed. The slow search of the class path is
+     * skipped for the core commands.
+     */
     static Help forCommand(String verb) {
         Help core = new Help(List.of(), () -> CommandCatalogue.CORE);
         boolean isComplete = !verb.matches("help|completion|inventory")
@@ -148,7 +157,7 @@ final class Help {
         return isComplete ? core : installed();
     }
 
-    /** The same, with other commands for groups. */
+    /** Returns a copy of this help with another catalogue of group commands. */
     Help with(CommandCatalogue other) {
         return new Help(tools, () -> other);
     }
@@ -161,12 +170,12 @@ final class Help {
         return tools.stream().filter(tool -> name(tool.help()).equals(verb)).findFirst();
     }
 
-    /** The commands that run in the launcher: its own, and those of the tools. */
+    /** Returns the help entries of the commands that run in the launcher: its own commands, and those of the tools. */
     List<String> entries() {
         return Stream.concat(COMMANDS.stream(), tools.stream().map(Tool::help)).toList();
     }
 
-    /** The usage of one of the launcher's own commands; otherwise empty. */
+    /** Returns the usage line of one of the launcher's own commands, or an empty string for any other command. */
     static String usage(String verb) {
         return entry(COMMANDS, verb).split("\n", 2)[0];
     }
@@ -209,7 +218,7 @@ final class Help {
                         + (entry.lines().findFirst().orElseThrow().contains("--home") ? "\n" + HOME_HELP : "");
     }
 
-    /** Returns the script for a shell, or the words that this script asks for. */
+    /** Returns the completion script for a shell, or the completion candidates that the script requests. */
     List<String> completion(List<String> words) {
         String verb = words.size() > 1 ? words.get(1) : "";
         return switch (words.isEmpty() ? "" : words.get(0)) {

@@ -19,16 +19,20 @@ import java.util.stream.Stream;
 import org.consort.launcher.client.HomeFolders;
 
 /**
- * Installs a new version of the distribution, and can undo that until it is closed. If there is a link to the
- * distribution, the new version gets a folder next to the old one, and the link is switched. Otherwise the files are
- * replaced in place. This process can then use only the jars that it has opened before.
+ * Installs a new version of the distribution, and can undo the installation until this object is closed. If there is a
+ * symbolic link to the distribution, the new version gets a folder next to the old one, and the link is switched.
+ * Otherwise the files are replaced in place. After such a replacement, this process can use only the jars that it had
+ * already opened.
  */
 final class Installation implements Closeable {
 
     private static final String LAUNCHER = "lib/consort-launcher.jar";
     private static final Set<String> KEPT = Set.of("etc", "deploy", "data", "log", "run", "cache", "secrets");
 
-    /** Anything else may be the operator's, such as a key store. */
+    /**
+     * The files and folders that an upgrade replaces. Anything else is kept, because it may belong to the operator, as
+     * a key store does.
+     */
     private static final Set<String> REPLACED = Set.of(
             "bin", "bundles", "lib", "webconsole", "demo", "examples", "deployment", "docs", "CHANGELOG.md", "LICENSE");
 
@@ -39,7 +43,10 @@ final class Installation implements Closeable {
     private final Path old;
     private final Deque<List<Path>> moves = new ArrayDeque<>();
 
-    /** Throws if this user can't install a version, or if an earlier upgrade needs attention. */
+    /**
+     * Prepares a work folder for the installation. Throws if the current user cannot install a version, or if an
+     * earlier upgrade did not finish.
+     */
     Installation(Path base, Optional<Path> link) throws IOException {
         this.base = base;
         this.link = link;
@@ -87,7 +94,10 @@ final class Installation implements Closeable {
         setOwnerAndPermissions();
     }
 
-    /** Whoever could run and upgrade the old version can do so with the new one, whatever the umask of this user. */
+    /**
+     * Sets the owner and permissions of the new version, regardless of the current user's umask, so that every user who
+     * could run and upgrade the old version still can.
+     */
     private void setOwnerAndPermissions() throws IOException, InterruptedException {
         boolean mayHavePrivateFiles = Files.exists(next.resolve("data"));
         for (Path part : HomeFolders.list(next)) {
@@ -102,7 +112,7 @@ final class Installation implements Closeable {
         }
     }
 
-    /** Puts the unpacked version in the place of the old one. Returns its folder. */
+    /** Replaces the old version with the unpacked version. Returns the folder of the new version. */
     Path install() throws IOException, InterruptedException {
         if (link.isPresent()) {
             Path folder = unusedFolder();
@@ -141,7 +151,9 @@ final class Installation implements Closeable {
         return folder;
     }
 
-    /** The link is never missing, so a service manager may start the node at any moment. */
+    /**
+     * Switches the link atomically. The link is never missing, so a service manager may start the node at any moment.
+     */
     private static void switchLink(Path link, Path target) throws IOException {
         Path draft = link.resolveSibling("." + link.getFileName() + ".new");
         Files.deleteIfExists(draft);
@@ -150,7 +162,7 @@ final class Installation implements Closeable {
         Files.move(draft, link, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** Restores the old version, also after a part of the installation. */
+    /** Restores the old version, even if the installation has only partly completed. */
     void undo() throws IOException, InterruptedException {
         if (link.isPresent()) {
             switchLink(link.get(), base);
@@ -160,7 +172,7 @@ final class Installation implements Closeable {
         }
     }
 
-    /** Deletes the files that were replaced in place. A version that was behind the link stays. */
+    /** Deletes the files that were replaced in place. If the link was switched instead, the old version is kept. */
     void commit() throws IOException {
         HomeFolders.delete(old);
     }
@@ -172,7 +184,10 @@ final class Installation implements Closeable {
         }
     }
 
-    /** Java can't move a folder out of a lower layer of an overlay file system. */
+    /**
+     * Moves a file or folder with {@code mv}, because Java cannot move a folder out of a lower layer of an overlay file
+     * system.
+     */
     private void move(Path from, Path to) throws IOException, InterruptedException {
         execute("cannot move " + from, "mv", from, to);
         moves.push(List.of(from, to));

@@ -26,7 +26,8 @@ import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
 
 /**
- * The commands that start, stop and reach the container of a home. Those that return a number return their exit code.
+ * The commands that start, stop and connect to the container of a home. A method that returns an {@code int} returns
+ * the command's exit code.
  *
  * @param base the distribution
  * @param home an absolute path
@@ -35,7 +36,7 @@ record Lifecycle(Path base, Path home) {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
-    /** Returns the line with which the script replaces itself by the container. */
+    /** Returns the shell command with which {@code bin/consort} replaces its own process by the container. */
     String run() throws IOException {
         HomeFolders.prepare(base, home);
         Optional<ProcessHandle> running = ContainerProcess.in(home);
@@ -61,7 +62,8 @@ record Lifecycle(Path base, Path home) {
         try {
             code = awaitStart(pid, wait, System.out);
         } finally {
-            // On a full disk, the container can't even log why it fails. The limit is that of the doctor.
+            // Report a full disk here, because the container cannot even log why it fails. The threshold is the same as
+            // in 'consort doctor'.
             long freeKib = home.resolve("log").toFile().getUsableSpace() >> 10;
             if (code != 0 && freeKib < 16_384) {
                 System.err.println("consort: the disk of " + home + " is full (" + freeKib
@@ -71,7 +73,8 @@ record Lifecycle(Path base, Path home) {
                 System.err.println(ContainerProcess.lastOutput(home));
             }
         }
-        // From the log, because another process may have the configured port.
+        // Take the address from the log, not from the configuration, because another process may be using the
+        // configured port.
         for (String address : findInLog(logged, ".* http=(http.*/)v1/groups", "$1")) {
             String tokens = new EtcFolder(home).read("org.consort.http").get("credentials");
             System.out.println("console at " + address
@@ -85,7 +88,10 @@ record Lifecycle(Path base, Path home) {
         return code;
     }
 
-    /** Returns the process ID. Of two simultaneous commands, the second finds the container of the first. */
+    /**
+     * Starts the container unless it is already running, and returns its process ID. A file lock ensures that two
+     * simultaneous commands start only one container.
+     */
     private long startUnlessRunning() throws IOException {
         try (FileChannel lock =
                 FileChannel.open(home.resolve("run/start.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
@@ -101,7 +107,7 @@ record Lifecycle(Path base, Path home) {
         }
     }
 
-    /** Waits until the container is in all its groups, or can report why it is not. */
+    /** Waits until the container has joined all its groups, or can report why it has not. */
     private int awaitStart(long pid, Duration wait, OutputStream out) throws IOException {
         long began = System.nanoTime();
         AdminSocket socket = new AdminSocket(home);
@@ -126,7 +132,7 @@ record Lifecycle(Path base, Path home) {
         stop(true);
     }
 
-    /** With {@code force}, kills a container that does not stop. */
+    /** Stops the container gracefully. If {@code force} is true, kills a container that does not stop in time. */
     void stop(boolean force) throws IOException {
         Optional<ProcessHandle> running = ContainerProcess.in(home);
         if (running.isEmpty()) {
@@ -155,7 +161,8 @@ record Lifecycle(Path base, Path home) {
     int status(CommandLine line) throws IOException {
         boolean json = line.has("--json");
         long began = System.nanoTime();
-        // A service manager returns before the container has written its process ID.
+        // Wait first, because a service manager's start command returns before the container has written its process
+        // ID.
         ContainerProcess.await(line.startupWait(0), this::isStartDecided);
         Duration rest = line.startupWait(0).minusNanos(System.nanoTime() - began);
         if (ContainerProcess.in(home).isEmpty()) {
@@ -172,12 +179,15 @@ record Lifecycle(Path base, Path home) {
                 : socket().status(options, rest.isNegative() ? Duration.ZERO : rest, System.out);
     }
 
-    /** Whether the container accepts commands, or this user can't find that out. */
+    /**
+     * Returns true if there is no need to wait any longer: the container accepts commands, or the current user cannot
+     * check whether it does.
+     */
     private boolean isStartDecided() {
         try {
             return ContainerProcess.in(home).isPresent() && new AdminSocket(home).isListening();
         } catch (IOException e) {
-            // The caller's next look at the container reports the same error.
+            // Stop waiting. The caller's next check of the container reports the same error.
             return true;
         }
     }
@@ -198,7 +208,8 @@ record Lifecycle(Path base, Path home) {
 
     /**
      * Creates the class archive, which shortens a start by about a third. Two containers form a group, and the first is
-     * killed. So the classes of the second include those that are needed when a member dies.
+     * killed. The archive is taken from the second container, so it includes the classes that are needed when a member
+     * dies.
      */
     static void archiveClasses(Path base) throws IOException {
         Path archive = ContainerProcess.classArchive(base);
@@ -254,7 +265,10 @@ record Lifecycle(Path base, Path home) {
         return home.resolve("log/consort.log").toFile();
     }
 
-    /** The replacements for the matching lines after an offset. */
+    /**
+     * Returns the distinct lines of the log file after a byte offset that match the pattern, each rewritten with the
+     * replacement.
+     */
     private List<String> findInLog(long offset, String pattern, String replacement) {
         try (FileInputStream in = new FileInputStream(log())) {
             in.getChannel().position(offset);

@@ -54,7 +54,7 @@ public final class Main {
             if (verb.equals("shell")) {
                 return shell(help, rest);
             } else if (wantsHelp(help, verb, rest)) {
-                // The script executes the output of 'run'.
+                // The shell script executes the output of 'run', so wrap its help text in a printf command.
                 System.out.print(verb.equals("run") ? "printf %s " + Lifecycle.quote(help.of(verb)) : help.of(verb));
                 return 0;
             } else if (tool.isPresent()) {
@@ -67,12 +67,13 @@ public final class Main {
             return e.report(System.err);
         } catch (IllegalArgumentException e) {
             System.err.println("consort: " + e.getMessage() + "; see 'consort " + verb + " --help'");
-            // For the others, code 2 would mean that the container is running.
+            // The remaining commands exit with code 1, because for them code 2 would mean that the container is
+            // running.
             return usage.isEmpty() || tool.isPresent() || verb.matches("backup|restore|log|doctor|sandbox")
                     ? CommandException.ERROR
                     : CommandException.FAILED;
         } catch (IOException e) {
-            // These have only a path as their message.
+            // Print a FileSystemException with its class name, because its message is only a path.
             System.err.println("consort: " + (e instanceof FileSystemException ? e : e.getMessage()));
             return usage.isEmpty() || verb.equals("doctor") ? CommandException.ERROR : CommandException.FAILED;
         }
@@ -85,7 +86,8 @@ public final class Main {
     }
 
     /**
-     * The node may have commands that are not on the class path, for example those of a bundle in its {@code deploy/}.
+     * Asks the running node for an unknown command, and returns a help that includes it. The node may have commands
+     * that are not on the class path, for example those of a bundle in its {@code deploy/}.
      */
     private static Help withCommandsOfNode(Help installed, List<String> words) {
         String verb = words.get(0);
@@ -111,7 +113,10 @@ public final class Main {
                 CommandLine.unknown("command", verb, installed.verbs()).getMessage() + advice);
     }
 
-    /** The words that are options with these names or their values, or else all other words. */
+    /**
+     * Returns the options that match {@code options} together with their values or, if {@code wantsOptions} is false,
+     * all other words.
+     */
     private static List<String> select(List<String> words, String options, boolean wantsOptions) {
         List<String> selected = new ArrayList<>();
         String previous = "";
@@ -176,7 +181,7 @@ public final class Main {
         return home.isEmpty() ? BASE : Path.of(home).toAbsolutePath();
     }
 
-    /** All words but {@code --home DIR} are for the container's shell. */
+    /** Runs the {@code shell} command. All words except {@code --home DIR} are passed to the container's shell. */
     private static int shell(Help help, List<String> words) throws IOException {
         List<String> own = select(words, "--home", true);
         List<String> command = select(words, "--home", false);
@@ -208,7 +213,7 @@ public final class Main {
             throw new IllegalArgumentException("--token requires --at HOST:PORT");
         }
         Path home = home(line);
-        // Other users of the machine have the rights of an HTTP client without a token.
+        // If the home belongs to another user, use the HTTP API, with the rights of a client without a token.
         return ContainerProcess.isForeign(home)
                 ? new EtcFolder(home)
                         .api()
@@ -217,7 +222,7 @@ public final class Main {
                 : new AdminSocket(home);
     }
 
-    /** The demo is a jar of its own, because it is also a bundle. */
+    /** Runs the demo by reflection. The demo is in a separate jar, because it is also a bundle. */
     private static int demo(CommandLine line) throws IOException, ReflectiveOperationException {
         if (line.has("--folder")) {
             new TrustedPaths(BASE)

@@ -12,16 +12,20 @@ import org.consort.Provisional;
 @Provisional
 public interface Tool {
 
-    /** A line with the usage, whose first word is the command, a line with a summary, and any lines of details. */
+    /**
+     * Returns the help text: a usage line whose first word is the command, a summary line, and optional lines of
+     * details.
+     */
     String help();
 
-    /** The first line of the help. It defines the options. */
+    /** Returns the usage line, which is the first line of the help. It also defines the options. */
     default String usage() {
         return help().split("\n", 2)[0];
     }
 
     /**
-     * Whether the words after the command are for this tool. If not, they are for a request with the same first word.
+     * Returns true if this tool handles the words that follow the command. Otherwise they are passed to the node
+     * command of the same name.
      */
     default boolean accepts(List<String> words) {
         return true;
@@ -31,7 +35,7 @@ public interface Tool {
      * Runs the command, and returns its exit code.
      *
      * @param base the folder of the distribution
-     * @param words that follow the command
+     * @param words the words that follow the command
      * @throws IllegalArgumentException if the words are invalid
      */
     int run(Path base, List<String> words) throws IOException, InterruptedException;

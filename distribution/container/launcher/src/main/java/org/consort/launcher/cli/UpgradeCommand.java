@@ -18,34 +18,38 @@ import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.TrustedPaths;
 
 /**
- * Implements {@code consort upgrade}: checks the containers of the distribution, installs the new version, and restarts
- * the container of the home unless a service manager runs it.
+ * Implements {@code consort upgrade}: checks the containers that run from the distribution, installs the new version,
+ * and restarts the home's container unless a service manager runs it.
  */
 record UpgradeCommand(Path base, Path home, CommandLine line) {
 
     private static final int WAIT_SECONDS = 300;
 
-    /** A node that was unhealthy before the upgrade may never become healthy, however long this command waits. */
+    /**
+     * The shorter wait for a node that was unhealthy before the upgrade. Such a node may never become healthy, however
+     * long this command waits.
+     */
     private static final int UNHEALTHY_WAIT_SECONDS = 30;
 
     /**
-     * A container reports this only when all its bundles have started, and then waits for someone to add the module.
+     * Matches a status report about a missing module. A container reports this only after all its bundles have started,
+     * and then waits until an operator adds the module.
      */
     private static final Pattern MISSING_MODULE = Pattern.compile("(?m)^problem: .* waits for the .*; this node has "
             + "|can't bootstrap the group without protocol '|waits for protocol '|the group runs on protocol '");
 
-    /** How a start has ended. */
+    /** The result of starting the container. */
     private enum Start {
         HEALTHY,
         /** The container has a problem that needs an operator. */
         UNHEALTHY,
-        /** The time is over, which says nothing about the version. */
+        /** The wait timed out, which does not imply that the new version is broken. */
         UNFINISHED,
         /** The container has exited, or the command that starts it has failed. */
         FAILED
     }
 
-    /** Returns the exit code. */
+    /** Runs the upgrade, and returns the exit code. */
     int run() throws IOException, InterruptedException {
         if (line.operands(1).isEmpty()) {
             throw new IllegalArgumentException("ARCHIVE is missing");
@@ -92,7 +96,10 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         return homes;
     }
 
-    /** The link to switch. A distribution that contains a home has to stay where it is. */
+    /**
+     * Returns the symbolic link to switch to the new version, or empty if the files must be replaced in place. A
+     * distribution that contains a home has to stay where it is.
+     */
     private Optional<Path> link(List<Path> others) throws IOException {
         List<Path> homes = new ArrayList<>(List.of(base, home));
         homes.addAll(others);
@@ -113,7 +120,8 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         try {
             isHealthy = new AdminSocket(checked).status("--json --local", Duration.ZERO, status) == 0;
         } catch (IOException | CommandException e) {
-            // A container that has not opened its socket is still starting, and may be stuck in a broken version.
+            // Do not abort if the container has not opened its socket. It is still starting, and may be stuck in a
+            // broken version.
             if (!(e instanceof ConnectException) && !line.has("--force")) {
                 throw new IOException(
                         "cannot check whether the node in " + checked + " has the only copy of its group's state."
@@ -130,7 +138,10 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         return isHealthy;
     }
 
-    /** The container would load classes and start processes of the new version until it is restarted. */
+    /**
+     * Refuses to replace the files in place while a service manager runs the container. Until its restart, the old
+     * container would load classes and start processes of the new version.
+     */
     private void checkServiceManager(Path checked, Optional<Path> link) throws IOException {
         if (link.isEmpty()
                 && ContainerProcess.in(checked)
@@ -144,7 +155,8 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
     }
 
     /**
-     * Returns false if a container that was healthy is still starting. Restores the old version if the new one fails.
+     * Installs the new version and restarts the container. Restores the old version if the new version fails. Returns
+     * false if a previously healthy container is still starting when the wait ends.
      */
     private boolean install(
             Installation installation, Optional<ProcessHandle> restarted, boolean wasHealthy, Duration wait)
@@ -156,7 +168,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         try {
             Path installed = installation.install();
             Start start = restarted.isPresent() ? start(installed, wait, options) : Start.HEALTHY;
-            // What was wrong before is not the new version's fault.
+            // Do not blame the new version if the container was already unhealthy before the upgrade.
             if (start == Start.FAILED || start == Start.UNHEALTHY && wasHealthy) {
                 throw new IOException("the new version does not work");
             }
@@ -189,7 +201,8 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         long began = System.nanoTime();
         Process process = builder.start();
         byte[] output = process.getInputStream().readAllBytes();
-        // A starting node says what to do if it stays blocked. That advice is wrong once it has joined.
+        // Print the output only on failure. A starting node prints advice for the case that it stays blocked, which is
+        // misleading once it has joined.
         if (process.waitFor() == 0) {
             return Start.HEALTHY;
         }
@@ -203,7 +216,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
                     ? Start.UNHEALTHY
                     : Start.UNFINISHED;
         }
-        // 'start' gives up early only for a problem that will not go away by itself.
+        // 'start' returns before the timeout only for a problem that will not go away by itself.
         return process.exitValue() == CommandException.ERROR ? Start.UNHEALTHY : Start.FAILED;
     }
 

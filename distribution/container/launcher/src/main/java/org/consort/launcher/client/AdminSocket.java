@@ -29,18 +29,18 @@ import org.consort.commands.Endpoint;
 /**
  * The client of a container's Unix-domain socket, which only the owner of the home can open.
  *
- * <p>The client sends a mode, a command and the user's working directory, each as modified UTF-8 with a length. What
- * follows depends on the mode: nothing ({@code run}), the standard input ({@code shell}), a line for each prompt
- * ({@code lines}), or a body ({@code request}), which may come in chunks. The container answers in frames: a type (1
- * output, 2 error output, 3 end, 4 prompt, 5 completions), a length, and bytes. The four bytes of an end are the exit
- * code, or the status of a request. Those of a prompt are a question, or a single zero to ask for the next command.
- * Completions are one a line.
+ * <p>The client sends a mode, a command and the user's working directory, each as modified UTF-8 with a length. The
+ * rest of the client's data depends on the mode: nothing ({@code run}), the standard input ({@code shell}), a line for
+ * each prompt ({@code lines}), or a body ({@code request}), which may be sent in chunks. The container answers in
+ * frames: a type (1 output, 2 error output, 3 end, 4 prompt, 5 completions), a length, and bytes. An end frame has four
+ * bytes with the exit code, or with the status of a request. A prompt frame contains a question, or a single zero byte
+ * to ask for the next command. A completions frame has one completion per line.
  *
- * @param home of the container
+ * @param home the home of the container
  */
 public record AdminSocket(Path home) implements Endpoint {
 
-    /** Far more than a healthy container needs. */
+    /** The additional time that a container gets to answer. It is far more than a healthy container needs. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
     private static final String SILENT = "it is suspended (SIGSTOP), overloaded, or hung";
@@ -52,7 +52,10 @@ public record AdminSocket(Path home) implements Endpoint {
     private static final int FRAME_LIMIT_BYTES = 1 << 20;
     private static final int PATH_LIMIT_BYTES = 100;
 
-    /** Exists while the container accepts commands, and after it was killed. */
+    /**
+     * Returns the socket file. It exists while the container accepts commands, and is left behind if the container is
+     * killed.
+     */
     public Path file() {
         return home.resolve("run/shell.sock");
     }
@@ -86,12 +89,15 @@ public record AdminSocket(Path home) implements Endpoint {
         }
     }
 
-    /** Runs a line in the shell, for as long as it takes, and returns the exit code. */
+    /** Runs a command line in the container's shell without a time limit, and returns the exit code. */
     public int run(String line, OutputStream out) throws IOException {
         return run(line, out, Optional.empty());
     }
 
-    /** Prints the container's health, waiting at most this long for it to become good. Returns the exit code. */
+    /**
+     * Prints the container's health, after waiting at most {@code wait} for the container to become healthy. Returns
+     * the exit code.
+     */
     public int status(String options, Duration wait, OutputStream out) throws IOException {
         try {
             return run(
@@ -111,7 +117,7 @@ public record AdminSocket(Path home) implements Endpoint {
         }
     }
 
-    /** Runs one line or, if it is blank, all lines of the standard input. */
+    /** Runs one command line in the container's shell or, if the line is blank, all lines of the standard input. */
     public int shell(String line) throws IOException {
         if (!line.isBlank()) {
             return WatchOption.isWanted(line) ? watch(line, Terminal.find()) : run(line, System.out);
@@ -129,7 +135,7 @@ public record AdminSocket(Path home) implements Endpoint {
     private int watch(String line, Optional<Terminal> terminal) throws IOException {
         return WatchOption.until(terminal, () -> {
             int code = run(line, System.out);
-            // An unhealthy container is worth watching.
+            // Keep watching the status even if the container is unhealthy.
             return code == CommandException.ERROR && line.strip().matches("(consort:)?status .*") ? 0 : code;
         });
     }
@@ -176,7 +182,10 @@ public record AdminSocket(Path home) implements Endpoint {
             this.channel = socket.connect();
         }
 
-        /** Closes the connection after this time. Without a limit, only warns if the container is silent. */
+        /**
+         * Closes the connection when the time limit has passed. Without a limit, only prints a warning if the container
+         * does not answer.
+         */
         void limit(Optional<Duration> limit) {
             timeout = limit.orElse(GRACE);
             startDaemon(() -> {
@@ -201,7 +210,10 @@ public record AdminSocket(Path home) implements Endpoint {
             out.writeUTF(System.getProperty("user.dir"));
         }
 
-        /** Not by the JDK's stream: up to version 18, it waits for the thread that reads the same channel. */
+        /**
+         * Sends the whole input and shuts down the output. It writes to the channel directly, because up to Java 18 the
+         * JDK's channel stream blocks while another thread reads the same channel.
+         */
         void sendAll(InputStream in) {
             byte[] piece = new byte[1 << 13];
             try {
@@ -210,15 +222,18 @@ public record AdminSocket(Path home) implements Endpoint {
                 }
                 channel.shutdownOutput();
             } catch (IOException e) {
-                // The container has closed its end. The frames that it sent before have the reason.
+                // The container has closed its end of the socket. The frames that it sent earlier contain the reason.
             }
         }
 
-        /** Throws only if the input fails. */
+        /**
+         * Sends the input in length-prefixed chunks. Throws only if reading the input fails, and returns silently if
+         * the container stops reading.
+         */
         void sendChunks(InputStream in) throws IOException {
             byte[] chunk = new byte[Integer.BYTES + (64 << 10)];
             for (int length = 1; length > 0; ) {
-                // The container says nothing meanwhile, and need not.
+                // Suppress the warning about a missing answer, because the container sends nothing during an upload.
                 hasAnswered = true;
                 length = in.readNBytes(chunk, Integer.BYTES, chunk.length - Integer.BYTES);
                 try {
@@ -277,7 +292,8 @@ public record AdminSocket(Path home) implements Endpoint {
         }
 
         /**
-         * Sends the next line, or the answer to a question. This client repeats a command with {@code --watch} itself.
+         * Reads the next command line, or the answer to a question, from the terminal and sends it. A command with
+         * {@code --watch} is repeated by this client instead.
          */
         private void answer(Terminal terminal, String question) throws IOException {
             Optional<String> line = terminal.readLine(question);

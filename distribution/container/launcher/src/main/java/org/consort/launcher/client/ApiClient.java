@@ -34,7 +34,8 @@ public final class ApiClient implements Endpoint {
     }
 
     /**
-     * A client with a token. An address is {@code HOST}, {@code HOST:PORT}, or the URL of a proxy, {@code https://…}.
+     * A client with a token. The address is {@code HOST}, {@code HOST:PORT}, or the URL of a proxy, such as
+     * {@code https://…}.
      */
     public ApiClient(String address, Optional<String> token) {
 
@@ -45,10 +46,10 @@ public final class ApiClient implements Endpoint {
     }
 
     /**
-     * Returns the first of the tokens with the most rights in a file: from a line {@code NAME = TOKEN}, or a line with
-     * only a token.
+     * Returns the token with the most rights in a file, or the first such token if there are several. Each line of the
+     * file is either {@code NAME = TOKEN} or only a token.
      *
-     * @throws IOException if it can't be read or has none
+     * @throws IOException if the file cannot be read or contains no token
      */
     public static Optional<String> token(Path file) throws IOException {
         if (!Files.isReadable(file)) {
@@ -95,7 +96,8 @@ public final class ApiClient implements Endpoint {
         if (!(opened instanceof HttpURLConnection connection)) {
             throw new IOException("'" + root + "' is not an HTTP address");
         }
-        // A node answers within 30 s by default, but is silent while it downloads a bundle.
+        // A node answers within 30 s by default, but a streamed request needs a longer timeout, because the node sends
+        // nothing while it downloads a bundle.
         Duration timeout = request.isStreamed()
                 ? Duration.ofMinutes(10)
                 : request.timeout().orElse(Duration.ofMinutes(1));
@@ -122,7 +124,8 @@ public final class ApiClient implements Endpoint {
         byte[] body = request.body().orElse(new byte[0]);
         connection.setDoOutput(true);
         connection.setRequestProperty("Content-Type", "application/octet-stream");
-        // Unless one of these is set, even to 0, the JDK repeats a request that gets no response.
+        // Always set a streaming mode, even for an empty body. Otherwise the JDK silently repeats a request that gets
+        // no response.
         if (request.upload().isPresent()) {
             connection.setChunkedStreamingMode(CHUNK_BYTES);
         } else {
@@ -132,7 +135,8 @@ public final class ApiClient implements Endpoint {
         try {
             request.upload().orElse(new ByteArrayInputStream(body)).transferTo(out);
         } catch (IOException e) {
-            // Closing the stream would tell the node that the body is complete.
+            // Disconnect instead of closing the stream, because closing it would signal to the node that the body is
+            // complete.
             connection.disconnect();
             throw e;
         }

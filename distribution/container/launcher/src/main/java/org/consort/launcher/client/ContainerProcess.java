@@ -19,10 +19,11 @@ import java.util.stream.Stream;
 public final class ContainerProcess {
 
     /**
-     * The JVM compiles later than by default, and optimises much later: this shortens a start by a third, and delays
-     * the compilation of hot code by a second. It also inlines less, because it would compile the same code again for
-     * each layer of the stack. Other members wait for one that collects garbage, so the pauses have to be short. The
-     * socket for {@code jcmd} must exist before the first job starts, or it could not be hidden from that job.
+     * The default JVM options of a container. The JVM compiles later than by default, and optimises much later, which
+     * shortens a start by a third and delays the compilation of hot code by a second. It also inlines less, because it
+     * would otherwise compile the same code again for each layer of the stack. Garbage collection pauses have to be
+     * short, because the other members wait for a paused member. The socket for {@code jcmd} must exist before the
+     * first job starts, or it could not be hidden from that job.
      */
     private static final String JVM_OPTIONS = """
         -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:MaxGCPauseMillis=50 -XX:+StartAttachListener
@@ -41,19 +42,20 @@ public final class ContainerProcess {
     private ContainerProcess() {}
 
     /**
-     * The command that runs a container, whose working directory must be its home. The {@link #userOptions} override
-     * the others.
+     * Returns the command that runs a container. The command's working directory must be the home. The
+     * {@link #userOptions} override all other JVM options.
      */
     public static List<String> command(Path base, Path home, List<String> jvmOptions) throws IOException {
         List<String> command = new ArrayList<>();
         if (!"UTF-8".equals(System.getProperty("native.encoding"))) {
-            // The arguments of a job are UTF-8, whatever the locale of the user who starts the container.
+            // Force a UTF-8 locale, so that the arguments of jobs are UTF-8 regardless of the locale of the user who
+            // starts the container.
             command.addAll(words("env LC_ALL=C.UTF-8"));
         }
         command.add(System.getProperty("java.home") + "/bin/java");
         command.addAll(words(JVM_OPTIONS));
         if (Runtime.version().feature() >= 24) {
-            // These versions warn about methods that Netty uses.
+            // Java 24 and later would otherwise warn about methods that Netty uses.
             command.addAll(words("--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow"));
         }
         if (Files.isReadable(classArchive(base))) {
@@ -72,7 +74,10 @@ public final class ContainerProcess {
         return words(saved + " " + System.getenv().getOrDefault("CONSORT_OPTS", ""));
     }
 
-    /** The {@code CONSORT_OPTS} of a running container; empty if it has none, or the system does not reveal them. */
+    /**
+     * Returns the {@code CONSORT_OPTS} of a running container, or empty if the variable is not set or the operating
+     * system does not reveal it.
+     */
     public static Optional<String> environmentOptions(ProcessHandle container) {
         return Stream.of(readProc(container.pid(), "environ").orElse("").split("\0"))
                 .filter(variable -> variable.startsWith("CONSORT_OPTS="))
@@ -99,7 +104,7 @@ public final class ContainerProcess {
     }
 
     private static Optional<String> commandLine(ProcessHandle process) {
-        // The JDK truncates long commands.
+        // Prefer /proc, because the JDK truncates long command lines.
         return readProc(process.pid(), "cmdline").or(() -> process.info().commandLine());
     }
 
@@ -115,7 +120,7 @@ public final class ContainerProcess {
 
     /** Starts a container in its own session, so that it outlives this terminal. Returns its process ID. */
     public static long start(Path base, Path home, List<String> jvmOptions) throws IOException {
-        // Through a shell, because a JVM that has a child takes 0.3 s longer to exit.
+        // Start the container through a shell, because a JVM with a child process takes 0.3 s longer to exit.
         List<String> command = new ArrayList<>(List.of("sh", "-c", """
         rm -f run/shell.sock
         [ ! -f log/console.log ] || mv -f log/console.log log/console.1.log
@@ -126,7 +131,8 @@ public final class ContainerProcess {
         ProcessBuilder shell =
                 new ProcessBuilder(command).directory(home.toFile()).redirectError(ProcessBuilder.Redirect.INHERIT);
         shell.environment().put("CONSORT_HOME", home.toString());
-        // bin/consort has hidden these from the launcher.
+        // Restore these variables for the container. bin/consort has renamed them so that they do not apply to the
+        // launcher.
         for (String name : List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")) {
             Optional.ofNullable(shell.environment().remove("CONSORT_" + name))
                     .ifPresent(value -> shell.environment().put(name, value));
@@ -144,7 +150,10 @@ public final class ContainerProcess {
                 + String.join("\n", lines.subList(Math.max(0, lines.size() - 12), lines.size()));
     }
 
-    /** Whether this user can't reach the container's process ID and its admin socket. */
+    /**
+     * Returns true if the home belongs to another user, so that the current user cannot access the container's pid file
+     * and admin socket.
+     */
     public static boolean isForeign(Path home) {
         return Files.isDirectory(home.resolve("run")) && !Files.isExecutable(home.resolve("run"));
     }
@@ -155,7 +164,8 @@ public final class ContainerProcess {
             throw new IOException(home + " belongs to another user: only its owner can reach the container");
         }
         Path file = home.resolve("run/consort.pid");
-        // The home may be another user's, and reading a named pipe would block.
+        // Read only a regular file. The home may belong to another user, who could make the pid file a named pipe that
+        // blocks the read.
         String pid = Files.isRegularFile(file) && Files.isReadable(file)
                 ? Files.readString(file).trim()
                 : "";
@@ -166,8 +176,8 @@ public final class ContainerProcess {
     }
 
     /**
-     * The ID may belong to another process by now. Where the system does not reveal the command of a process, the pid
-     * file is trusted.
+     * Returns true if the process is the container of this home. The check is needed because the process ID may have
+     * been reused. If the operating system does not reveal the process's command, the pid file is trusted.
      */
     private static boolean isContainer(ProcessHandle process, Path home) {
         String expected = HOME_OPTION + home + " ";
@@ -180,7 +190,8 @@ public final class ContainerProcess {
     }
 
     /**
-     * A zombie counts as ended. In a Linux container without an init process, nobody may ever collect its exit status.
+     * Returns true if the process exists and is not a zombie. In a Linux container without an init process, a zombie
+     * may never be reaped.
      */
     public static boolean isAlive(long pid) {
         return !readProc(pid, "status").orElse("").contains("\nState:\tZ")

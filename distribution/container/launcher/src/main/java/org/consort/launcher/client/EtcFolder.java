@@ -46,7 +46,7 @@ public record EtcFolder(Path home) {
                 .trim();
     }
 
-    /** The PIDs of all configurations with this prefix, sorted. */
+    /** Returns the sorted configuration PIDs (persistent identities) that begin with this prefix. */
     public List<String> startingWith(String prefix) throws IOException {
         if (!exists()) {
             return List.of();
@@ -80,8 +80,8 @@ public record EtcFolder(Path home) {
     }
 
     /**
-     * A client for the HTTP API; empty if none is configured. It sends no token, because another user may have taken
-     * the port.
+     * Returns a client for the HTTP API, or empty if the API is not configured. The client sends no token, because
+     * another user may be listening on the port.
      */
     public Optional<ApiClient> api() throws IOException {
         Map<String, String> http = read("org.consort.http");

@@ -10,12 +10,15 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /**
- * How a command follows the hand-over of containers that it stops. It uses files, because a signal carries no arguments
- * and gets no reply.
+ * Lets a command monitor the hand-over of the containers that it stops. The command and the containers communicate
+ * through files, because a signal carries no arguments and has no reply.
  */
 public final class HandOver {
 
-    /** While a container hands over, it rewrites this file in its home every second, with what it waits for. */
+    /**
+     * The file in a container's home that describes what the hand-over is waiting for. The container rewrites it every
+     * second during the hand-over.
+     */
     public static final String PROGRESS_FILE = "run/handover";
 
     /** If this file exists in its home, a container does not hand over. */
@@ -23,7 +26,7 @@ public final class HandOver {
 
     private HandOver() {}
 
-    /** Has the container that runs in this home skip its hand-over, or the rest of it. */
+    /** Makes the container in this home skip its hand-over, or the remainder of a hand-over in progress. */
     public static void skip(Path home) {
         try {
             Files.write(home.resolve(SKIP_FILE), new byte[0]);
@@ -33,8 +36,8 @@ public final class HandOver {
     }
 
     /**
-     * Prints the progress until the containers have ended. Returns false if they report none for too long. A hand-over
-     * has its own time limit.
+     * Prints the hand-over progress until the containers have ended. Returns false if they report no progress for the
+     * duration {@code silence}. There is no overall timeout, because a hand-over has its own time limit.
      */
     public static boolean awaitEnd(List<Path> homes, BooleanSupplier haveEnded, Duration silence) {
         Map<Path, String> shown = new HashMap<>();

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 /** Creates the homes of containers. */
 public final class HomeFolders {
 
-    /** The groups' messages and the output of jobs are for the container's user only. */
+    /**
+     * The folders that only the container's user may read, because they contain the groups' messages and the output of
+     * jobs.
+     */
     private static final List<String> PRIVATE = List.of("log", "run", "cache", "data");
 
     /** Changes the configuration of a new home before it takes effect. */
@@ -25,7 +28,7 @@ public final class HomeFolders {
 
     private HomeFolders() {}
 
-    /** Creates the missing folders that a container writes to. The permissions of the others stay as they are. */
+    /** Creates the missing folders that a container writes to. The permissions of existing folders are not changed. */
     public static void create(Path home) throws IOException {
         Files.createDirectories(home.resolve("deploy"));
         boolean hasPermissions =
@@ -56,7 +59,8 @@ public final class HomeFolders {
             create(home);
             for (String name : PRIVATE) {
                 Path folder = home.resolve(name);
-                // A folder that is open to its group alone was set up that way on purpose.
+                // Check only the permissions for other users. A folder that is open just to its Unix group was set up
+                // that way on purpose.
                 boolean isOpen = ((int) Files.getAttribute(folder, "unix:mode") & 07) != 0;
                 if (!Files.isWritable(folder)) {
                     throw new AccessDeniedException(folder.toString());
@@ -71,7 +75,10 @@ public final class HomeFolders {
         }
     }
 
-    /** A mounted volume may belong to another user. */
+    /**
+     * Makes a folder accessible only to its owner. A failure is only reported, because a mounted volume may belong to
+     * another user.
+     */
     private static void restrict(Path folder, boolean wasOpen) {
         try {
             Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwx------"));
@@ -84,12 +91,12 @@ public final class HomeFolders {
     }
 
     /**
-     * Creates a home from the distribution's {@code etc}. It gets the whole configuration or none, whatever interrupts
-     * this.
+     * Creates a home from the distribution's {@code etc}. Even if the process is interrupted, the home gets either the
+     * whole configuration or none.
      */
     public static void initialize(Path base, Path home, Setup setup) throws IOException {
         boolean isNew = !Files.exists(home);
-        // A signal waits until the draft is gone.
+        // The shutdown hook delays the exit on a signal until the draft folder has been removed.
         Semaphore done = new Semaphore(0);
         Runtime.getRuntime().addShutdownHook(new Thread(done::acquireUninterruptibly));
         try {
@@ -110,7 +117,8 @@ public final class HomeFolders {
             throw new IOException("cannot create a home in " + home + ": " + e, e);
         } finally {
             if (isNew) {
-                // This deletes only an empty folder. By way of links and '..', it may be another one than it seems.
+                // Delete the folder only if it is empty. Because of links and '..', the path may refer to a different
+                // folder than it appears to.
                 home.toFile().delete();
             }
             done.release();
@@ -127,7 +135,10 @@ public final class HomeFolders {
         }
     }
 
-    /** The distribution may be read-only, and may contain links. The copy is independent of it. */
+    /**
+     * Copies a folder recursively, following links and making each copy writable. The copy is then independent of the
+     * distribution, which may be read-only and may contain links.
+     */
     private static void copy(Path from, Path to) throws IOException {
         if (!Files.copy(from, to).toFile().setWritable(true)) {
             throw new AccessDeniedException(to.toString());

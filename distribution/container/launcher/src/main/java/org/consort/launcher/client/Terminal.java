@@ -15,7 +15,7 @@ import org.jline.terminal.Terminal.Signal;
 import org.jline.terminal.TerminalBuilder;
 import org.jline.utils.NonBlockingReader;
 
-/** The user's terminal, with JLine's line editing. JLine restores its settings when the process exits. */
+/** The user's terminal, with JLine's line editing. JLine restores the terminal's settings when the process exits. */
 public final class Terminal {
 
     private final org.jline.terminal.Terminal terminal;
@@ -40,7 +40,7 @@ public final class Terminal {
                 .build();
     }
 
-    /** Returns the terminal; empty if the input or the output is redirected, or if it supports nothing but printing. */
+    /** Returns the terminal; empty if the input or the output is redirected, or if it is a dumb terminal. */
     public static Optional<Terminal> find() throws IOException {
         return System.console() == null
                 ? Optional.empty()

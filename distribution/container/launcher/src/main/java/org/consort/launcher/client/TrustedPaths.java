@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Refuses files that another user controls, because anything placed there would run as this user.
+ * Refuses files that another user controls, because any code placed there would run as the current user.
  *
  * @param base the distribution
  */
@@ -19,7 +19,9 @@ public record TrustedPaths(Path base) {
     private static final int STICKY = 01000;
     private static final int MOST_LINKS = 40;
 
-    /** Checks an existing home, which the user has chosen with this option. */
+    /**
+     * Checks an existing home. {@code option} is the command-line option that selected the home, for the error message.
+     */
     public void checkHome(Path home, String option) throws IOException {
         for (String part : List.of("", "etc", "deploy", "log", "run", "cache", "data", "secrets")) {
             if (!home.equals(base) && Files.exists(home.resolve(part), LinkOption.NOFOLLOW_LINKS)) {
@@ -28,7 +30,10 @@ public record TrustedPaths(Path base) {
         }
     }
 
-    /** Creates and checks the folder with the homes of a sandbox or the demo, whose names are letters. */
+    /**
+     * Creates and checks the folder that contains the homes of a sandbox or of the demo. Each home's name is a single
+     * letter.
+     */
     public void checkHomes(Path folder) throws IOException {
         check(
                 Files.isDirectory(folder) ? folder : Files.createDirectories(folder),
@@ -53,7 +58,8 @@ public record TrustedPaths(Path base) {
             }
             if (!Files.isSymbolicLink(next)) {
                 at = next;
-                // In a sticky folder such as /tmp, others can add files, but not replace them.
+                // Stop at a folder that all users can write to, unless it is sticky. In a sticky folder such as /tmp,
+                // other users can add files but cannot replace them.
                 if ((attribute(at, "mode") & (OTHERS_WRITE | STICKY)) == OTHERS_WRITE) {
                     break;
                 }
@@ -71,9 +77,12 @@ public record TrustedPaths(Path base) {
         }
     }
 
-    /** The owners of the root folder and of the script can run programs as this user anyway. */
+    /**
+     * Returns true for root and the current user, and for the owners of the root folder and of {@code bin/consort}, who
+     * can run programs as the current user anyway.
+     */
     private boolean isTrusted(int user) throws IOException {
-        // UnixSystem does not know a user who has no name.
+        // Prefer /proc, because UnixSystem does not report the ID of a user who has no name.
         Path self = Path.of("/proc/self/.");
         return user == 0
                 || user == (Files.exists(self) ? attribute(self, "uid") : new UnixSystem().getUid())

@@ -12,7 +12,7 @@ import org.consort.commands.CommandException;
 /** Implements {@code --watch}: repeats a command every second and shows its latest output, until a key is pressed. */
 public final class WatchOption {
 
-    /** The option, for lists of options. */
+    /** The name of the option, for use in lists of options. */
     public static final String OPTION = "--watch";
 
     private static final String CLEAR = "\u001b[2J";
@@ -34,16 +34,16 @@ public final class WatchOption {
     }
 
     /**
-     * Whether a line for the shell ends with the option. A line that may contain several commands is never repeated,
-     * nor is one where the option may be part of a text or a comment.
+     * Returns true if a shell line ends with {@code --watch}. Returns false if the line may contain several commands,
+     * or if the option may be part of a text or a comment.
      */
     public static boolean isWanted(String line) {
         return line.strip().matches("[^;|&(){}#\\n]* " + OPTION) && !line.contains(" -- ") && !line.contains(" //");
     }
 
     /**
-     * Returns when a key is pressed, or at once if the first run fails. Without a terminal, prints one output below the
-     * other, until the output is closed.
+     * Repeats a task until a key is pressed, or returns immediately if the first run fails. Without a terminal, prints
+     * the outputs one below the other until the standard output is closed.
      *
      * @return the exit code of the first run
      */
@@ -68,7 +68,10 @@ public final class WatchOption {
         return code;
     }
 
-    /** An error may be gone a second later, so it is shown like any other output. */
+    /**
+     * Runs the task once, and captures its output. An error is shown like any other output, because it may be gone a
+     * second later.
+     */
     private int refresh() {
         PrintStream out = System.out;
         PrintStream errors = System.err;
@@ -91,7 +94,7 @@ public final class WatchOption {
         return code;
     }
 
-    /** Overwrites the previous output. Clearing the screen between two would flicker. */
+    /** Overwrites the previous output in place, because clearing the screen first would flicker. */
     private void draw() {
         System.out.print(TOP + output.replace("\n", NO_MORE_IN_LINE + "\n") + NO_MORE_BELOW);
         System.out.flush();

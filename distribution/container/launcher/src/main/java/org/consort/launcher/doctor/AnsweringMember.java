@@ -12,21 +12,24 @@ import org.consort.MemberId;
 import org.consort.launcher.client.ApiClient;
 
 /**
- * A member that has answered. If its HTTP API is at the port that {@code consort create} assigns, that has the member's
- * time and the names of all members.
+ * A member that has answered a probe. If its HTTP API is at the port that {@code consort create} assigns, the API
+ * provides the member's time and the names of all members.
  *
- * @param id of the member
- * @param address at which the transport reached it
+ * @param id the ID of the member
+ * @param address the address at which the transport reached the member
  */
 record AnsweringMember(MemberId id, String address) {
 
     private static final int TIMEOUT_MILLIS = 1_000;
     private static final int HTTP_FROM_PORT = 80;
     private static final int RANDOM_BITS = 16;
-    /** Tolerance: the time in an HTTP header has whole seconds, and the response takes some time. */
+    /**
+     * The tolerated difference between clocks. It allows for the response time, and for HTTP headers having only whole
+     * seconds.
+     */
     private static final long CLOCK_MILLIS = 3_000;
 
-    /** Finds contradictions between the member and the node. */
+    /** Compares the member with the checked node, and reports a clock difference or a duplicate node name. */
     List<Finding> compare(CheckedNode node, CheckedNode.Group group) {
         List<Finding> found = new ArrayList<>();
         long now = System.currentTimeMillis();
@@ -70,7 +73,7 @@ record AnsweringMember(MemberId id, String address) {
         return OptionalLong.empty();
     }
 
-    /** Looks for a member with this node's name that is not a seed. */
+    /** Looks for a member that has this node's name and is not a seed. */
     private Optional<Finding> findDuplicateName(CheckedNode node, CheckedNode.Group group) {
         List<String> seeds = group.addresses();
         try {
@@ -81,7 +84,7 @@ record AnsweringMember(MemberId id, String address) {
                 return members.stream()
                         .filter(each -> each instanceof Map<?, ?> member
                                 && node.name().equals(member.get("name"))
-                                // Seeds are asked directly.
+                                // Skip the seeds, because they are probed directly.
                                 && seeds.stream().noneMatch(String.valueOf(member.get("addresses"))::contains))
                         .findFirst()
                         .map(each -> new Finding(
@@ -90,7 +93,8 @@ record AnsweringMember(MemberId id, String address) {
                                         + " wait until the group has excluded it"));
             }
         } catch (IOException | IllegalArgumentException e) {
-            // There is no API at that port, or it requires a token. Then the node itself will find out when it joins.
+            // There is no API at that port, or it requires a token. The node will then detect a duplicate name itself
+            // when it joins.
             return Optional.empty();
         }
         return Optional.empty();

@@ -19,12 +19,12 @@ import org.consort.spi.Settings;
 /**
  * The node that is checked, as its files describe it.
  *
- * @param home its folder
- * @param name the node's
- * @param runs whether its container runs
- * @param groups that are configured
- * @param transports by the names that groups use for them
- * @param http the port of its HTTP API; empty if none is configured
+ * @param home the node's home folder
+ * @param name the node's name
+ * @param runs whether the node's container is running
+ * @param groups the configured groups
+ * @param transports the configured transports, by the names that groups use for them
+ * @param http the port of the HTTP API; empty if none is configured
  */
 record CheckedNode(
         Path home, String name, boolean runs, List<Group> groups, Map<String, Port> transports, Optional<Port> http) {
@@ -32,15 +32,15 @@ record CheckedNode(
     private static final String HTTP = "org.consort.http";
 
     /**
-     * A group of its configuration.
+     * A group in the node's configuration.
      *
      * @param file the configuration's PID
-     * @param seeds as the node would look them up now
+     * @param seeds the seeds as the node would resolve them now
      */
     record Group(String file, Map<String, String> settings, Discovery.Found seeds) {
         static Group of(String file, Map<String, String> settings) {
             List<String> seeds = configuredSeeds(settings);
-            // The check of the settings reports invalid seeds.
+            // Ignore invalid seeds here, because the check of the settings reports them.
             List<String> valid = SeedSources.syntaxError(seeds).isEmpty() ? seeds : List.of();
             return new Group(file, settings, Discovery.find(valid, List.of(), JvmEnvironment::resolve));
         }
@@ -58,7 +58,10 @@ record CheckedNode(
             return settings.getOrDefault("transport", "tcp");
         }
 
-        /** Whether the first seed bootstraps the group. If seeds are looked up, their order means nothing. */
+        /**
+         * Returns true if the seeds are a fixed list, so that the first seed bootstraps the group. If seeds are looked
+         * up, their order has no meaning.
+         */
         boolean hasFixedSeeds() {
             return !SeedSources.looksUp(configuredSeeds(settings));
         }
@@ -78,7 +81,7 @@ record CheckedNode(
     }
 
     /**
-     * A transport of its configuration.
+     * A transport in the node's configuration.
      *
      * @param file the configuration's PID
      */
@@ -87,7 +90,7 @@ record CheckedNode(
             return settings.getOrDefault("bind", "127.0.0.1");
         }
 
-        /** Whether it uses UDP rather than TCP. */
+        /** Returns true if the transport uses UDP rather than TCP. */
         boolean usesUdp() {
             return type.equals("aeron");
         }
@@ -103,7 +106,7 @@ record CheckedNode(
             return advertised.matches(".*[^:]:\\d+") ? advertised : advertised + ":" + number();
         }
 
-        /** Whether an address leads to this port, however it is written. May ask a name server. */
+        /** Returns true if an address refers to this port, however the address is written. May query a name server. */
         boolean isAt(String address) {
             return address.equals(address()) || isSame(address, address()) || isSame(address, host() + ":" + number());
         }
@@ -120,15 +123,15 @@ record CheckedNode(
                         ? dialed.isLoopbackAddress() || NetworkInterface.getByInetAddress(dialed) != null
                         : dialed.equals(listening);
             } catch (IOException e) {
-                // The probe of that address reports the unknown name.
+                // Ignore an unknown host name here, because the probe of that address reports it.
                 return false;
             }
         }
     }
 
     /**
-     * Whether the node has a log of this group on disk. It then waits for other nodes with logs, and bootstraps no
-     * group.
+     * Whether the node has a log of this group on disk. Such a node waits for other nodes with logs instead of
+     * bootstrapping the group.
      */
     boolean hasLog(Group group) {
         String[] files =
@@ -140,7 +143,7 @@ record CheckedNode(
         try {
             return GroupConfiguration.atStart(configured, home.resolve("data"));
         } catch (IllegalArgumentException e) {
-            // FileChecks reports it.
+            // Ignore the invalid settings here, because FileChecks reports them.
             return configured;
         }
     }
@@ -150,7 +153,7 @@ record CheckedNode(
         List<Group> groups = new ArrayList<>();
         for (String file : etc.startingWith("org.consort.group-")) {
             Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), home));
-            // The container works in its home.
+            // Resolve a relative path against the home, which is the container's working directory.
             settings.computeIfPresent(
                     "security.secrets",
                     (name, value) ->

@@ -21,7 +21,7 @@ public final class Doctor {
 
     private Doctor() {}
 
-    /** Returns the exit code: 0 if no problem was found, otherwise 1. */
+    /** Checks the node in a home, and returns the exit code: 0 if no problem was found, otherwise 1. */
     public static int run(Path home) throws IOException, InterruptedException {
         if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
             // Otherwise the transports would log to the terminal.
@@ -65,8 +65,8 @@ public final class Doctor {
     }
 
     /**
-     * Finds problems in the files of a node and at its seeds. Adds what else was found at the seeds to the list of
-     * outcomes.
+     * Finds problems in the files of a node and at its seeds. Results from the seeds that are not problems are added to
+     * {@code outcomes}.
      */
     static List<Finding> findings(CheckedNode node, List<String> outcomes) throws IOException, InterruptedException {
         List<Finding> found = new ArrayList<>(FileChecks.read(node));

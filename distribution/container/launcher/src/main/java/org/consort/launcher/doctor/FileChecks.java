@@ -26,7 +26,7 @@ import org.xml.sax.SAXException;
 final class FileChecks {
 
     private static final long CLOCK_MILLIS = 2_000;
-    /** A container that starts writes a few megabytes. */
+    /** The minimum free disk space. A starting container writes a few megabytes. */
     private static final long LEAST_SPACE_BYTES = 16 << 20;
 
     private final CheckedNode node;
@@ -62,7 +62,7 @@ final class FileChecks {
         }
     }
 
-    /** Finds the configuration files that can't be read. The other checks need them. */
+    /** Finds the configuration files that cannot be read. The other checks depend on these files. */
     static List<Finding> unreadable(Path home) throws IOException {
         return new EtcFolder(home)
                 .startingWith("org.consort.").stream()
@@ -74,7 +74,8 @@ final class FileChecks {
     static Optional<Finding> settings(Path home, CheckedNode.Group group) {
         String[] deployed = home.resolve("deploy").toFile().list((folder, name) -> name.endsWith(".jar"));
         try {
-            // Only a container knows the values of its properties, and the modules in deploy/.
+            // Skip the checks that only a running container can make: it alone can resolve ${...} properties and load
+            // the modules in deploy/.
             if (!group.name().contains("${")) {
                 GroupSettings settings =
                         GroupConfiguration.read(GroupConfiguration.atStart(group.settings(), home.resolve("data")));
@@ -99,7 +100,10 @@ final class FileChecks {
         }
     }
 
-    /** Checks the files that the launcher reads: with errors in them, the container does not start, or logs nothing. */
+    /**
+     * Checks the syntax of the files that the launcher reads. With errors in them, the container does not start or logs
+     * nothing.
+     */
     private void checkSyntax() throws IOException {
         Path etc = node.home().resolve("etc");
         Path container = etc.resolve("container.properties");
@@ -145,7 +149,10 @@ final class FileChecks {
         }
     }
 
-    /** Checks the files that only their owner may read. A container refuses them if others can. */
+    /**
+     * Checks the files with secrets, which only their owner may read. A container refuses such a file if other users
+     * can read it.
+     */
     private void secrets() throws IOException {
         for (CheckedNode.Port port : node.transports().values()) {
             checkSecret(port.file(), port.settings(), "tls.password");
@@ -153,7 +160,7 @@ final class FileChecks {
         }
         String http = "org.consort.http";
         Map<String, String> settings = new EtcFolder(node.home()).read(http);
-        // The first start creates the file.
+        // A missing credentials file is not a problem, because the first start creates it.
         if (Files.exists(node.home().resolve(settings.getOrDefault("credentials", "")))) {
             checkSecret(http, settings, "credentials");
         }
@@ -176,7 +183,10 @@ final class FileChecks {
         }
     }
 
-    /** A node that listens on the loopback can't be reached from other machines. */
+    /**
+     * Reports a node that listens on the loopback interface although it has seeds on other machines, which cannot reach
+     * it.
+     */
     private void loopback() {
         for (CheckedNode.Group group : node.groups()) {
             CheckedNode.Port port = node.transports().get(group.transport());
@@ -200,7 +210,9 @@ final class FileChecks {
                 || host.equals("::1");
     }
 
-    /** If a node's clock went back, other nodes take it for an older incarnation of itself. */
+    /**
+     * Reports a clock that was set back. Other nodes would then mistake this node for an older incarnation of itself.
+     */
     private void checkClock() throws IOException {
         Path log = node.home().resolve("log/consort.log");
         long ahead = Files.exists(log) ? Files.getLastModifiedTime(log).toMillis() - System.currentTimeMillis() : 0;

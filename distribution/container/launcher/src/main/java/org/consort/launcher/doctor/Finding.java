@@ -1,9 +1,9 @@
 package org.consort.launcher.doctor;
 
 /**
- * A problem.
+ * A problem that the doctor has found.
  *
- * @param what is wrong, in a sentence for the user
- * @param remedy what to do
+ * @param what a sentence for the user that describes what is wrong
+ * @param remedy what the user should do about it
  */
 record Finding(String what, String remedy) {}

@@ -20,13 +20,19 @@ import org.consort.spi.transport.TransportFactory;
 /** Checks whether a node can listen on its port, and which nodes answer at its seeds. */
 final class NetworkChecks {
 
-    /** An incarnation is the time of the start in milliseconds, followed by 16 random bits. */
+    /**
+     * The number of random bits in an incarnation, which consists of the start time in milliseconds followed by these
+     * bits.
+     */
     private static final int RANDOM_BITS = 16;
 
     private final CheckedNode node;
     private final List<Finding> found = new ArrayList<>();
     private final List<String> outcomes = new ArrayList<>();
-    /** Ports of this node that another process uses. They are probed too, to find out which. */
+    /**
+     * The addresses of this node's ports that another process is using. They are probed too, to find out whether that
+     * process is another node.
+     */
     private final Set<String> taken = new LinkedHashSet<>();
 
     NetworkChecks(CheckedNode node) {
@@ -37,7 +43,7 @@ final class NetworkChecks {
         return List.copyOf(found);
     }
 
-    /** What was found at each address that is no problem, for display. */
+    /** Returns the probe results that are not problems, for display. */
     List<String> outcomes() {
         return List.copyOf(outcomes);
     }
@@ -104,7 +110,7 @@ final class NetworkChecks {
         Set<String> others = new LinkedHashSet<>(group.addresses());
         others.removeIf(port::isAt);
         if (taken.contains(port.address())) {
-            // Another node may have this node's port.
+            // Probe this node's own address too, because another node may be using the port.
             others.add(port.address());
         }
         Optional<TransportFactory> factory = factory(port.type());

@@ -18,7 +18,7 @@ final class RunningChecks {
     private static final String BRING_BACK =
             "bring the missing nodes back: start them, or repair their network or disks; see docs/operations/blocked-groups.md";
 
-    /** Part of a reason, and the remedy for it. The first match is used. */
+    /** Pairs of a substring of a reported problem and the remedy for that problem. The first match is used. */
     private static final List<List<String>> REMEDIES = List.of(
             List.of("same name as this node", "give each node a unique name in etc/org.consort.node.cfg"),
             List.of("wire version", "run the same version on both nodes: put the newer bundles into deploy/"),
@@ -89,7 +89,10 @@ final class RunningChecks {
         return found;
     }
 
-    /** A group that this node is in may still have a warning, for example that its disk fails. */
+    /**
+     * Returns true if the group is active and has no conditions. An active group may still have a warning, for example
+     * about a failing disk.
+     */
     private static boolean isHealthy(Map<?, ?> group) {
         return "ACTIVE".equals(group.get("state"))
                 && !(group.get("conditions") instanceof List<?> conditions && !conditions.isEmpty());

@@ -19,22 +19,25 @@ import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
 
 /**
- * Asks which member is at an address, by the node's own transport but from another port. This only greets the addresses
- * and opens no link, so the group does not notice it. Answers arrive on the transport's thread.
+ * Finds out which member is at an address, using the node's own transport but another port. The probe only sends a
+ * greeting and opens no link, so the group does not notice it. Answers arrive on the transport's thread.
  */
 final class SeedProbe implements ChannelHandler {
 
     private static final int FRAME_BYTES = 1 << 16;
     private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
-    /** More than the {@code handshake.ms} after which a transport reports that an address does not answer. */
+    /**
+     * The maximum wait for all replies. It exceeds the {@code handshake.ms} after which a transport reports that an
+     * address does not answer.
+     */
     private static final long LONGEST_SECONDS = 12;
 
     /**
      * The result for one address.
      *
-     * @param member at the address; empty if none has answered
-     * @param refusal the reason, if none has
-     * @param why the reason as a text for the user
+     * @param member the member at the address; empty if no member has answered
+     * @param refusal the kind of failure, if no member has answered
+     * @param why the reason for the failure, as a text for the user
      */
     record Reply(Optional<MemberId> member, Optional<ConnectFailure> refusal, String why) {}
 
@@ -48,19 +51,19 @@ final class SeedProbe implements ChannelHandler {
     }
 
     /**
-     * Greets all addresses at the same time.
+     * Probes all addresses at the same time.
      *
      * @return the results by address
      * @throws IllegalArgumentException if the transport refuses its settings
-     * @throws java.io.UncheckedIOException if the transport can't open; the message says why
+     * @throws java.io.UncheckedIOException if the transport can't open; the message gives the reason
      */
     static Map<String, Reply> send(TransportFactory factory, CheckedNode.Port port, Protected request, Set<String> to)
             throws InterruptedException {
         Map<String, String> settings = new TreeMap<>(port.settings());
         settings.remove("name");
         settings.put("port", "0");
-        // This JVM has just started and is slow. With a node's usual timeout, it might report that others do not
-        // answer.
+        // Use a long timeout, because this JVM has just started and is slow. With a node's usual timeout, it might
+        // wrongly report that other nodes do not answer.
         settings.putIfAbsent("handshake.ms", "10000");
         SeedProbe probe = new SeedProbe(to);
         try (Transport transport = factory.open(new Settings("transport " + port.type(), settings))) {
@@ -72,14 +75,14 @@ final class SeedProbe implements ChannelHandler {
     }
 
     /**
-     * What to open.
+     * The channel to open for the probe, and its protection.
      *
-     * @param protection puts the group's security level over a transport
+     * @param protection wraps a transport with the group's security level
      */
     record Protected(ChannelRequest channel, UnaryOperator<Transport> protection) {}
 
     /**
-     * Greets as a member of a group does.
+     * Returns the channel request with which a member of the group would greet other nodes.
      *
      * @throws IllegalArgumentException if the group's security settings are invalid
      */

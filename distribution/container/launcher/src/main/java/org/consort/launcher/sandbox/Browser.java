@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * Opens pages in the browser of a user at this machine.
  *
- * @param program of the desktop that opens URLs
+ * @param program the desktop's program that opens URLs
  */
 record Browser(String program) {
 
@@ -31,7 +31,7 @@ record Browser(String program) {
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException e) {
-            // The address has been printed, so the user can open it.
+            // Ignore the failure. The address has been printed, so the user can open it manually.
             return;
         }
     }

@@ -18,8 +18,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.internal.FileTrees;
 
 /**
- * Runs the example of a guide in three processes, and replaces those that are killed. Each process gets its number and
- * the ports of all, prints one result, and ends when its standard input is closed.
+ * Runs the example of a guide in three processes, and replaces any process that is killed. Each process receives its
+ * number and the ports of all processes, prints one result, and ends when its standard input is closed.
  */
 public final class ExampleRun {
 
@@ -29,7 +29,7 @@ public final class ExampleRun {
     private static final String RESULT = "result: ";
     /** The exit codes after SIGKILL and SIGTERM. */
     private static final Set<Integer> KILLED = Set.of(128 + 9, 128 + 15);
-    /** The exit code after Ctrl-C, which may end a member before it ends this process. */
+    /** The exit code after Ctrl-C, which may end a member's process before it ends this process. */
     private static final int INTERRUPTED = 128 + 2;
 
     private final String program;
@@ -40,7 +40,7 @@ public final class ExampleRun {
     private volatile boolean isEnding;
     private volatile boolean hasFailed;
 
-    /** A line that a process has printed; empty at its end. */
+    /** A line that a process has printed. The line is absent at the end of the process's output. */
     private record Output(int member, Process process, Optional<String> line) {}
 
     private ExampleRun(String program) throws IOException {
@@ -48,7 +48,7 @@ public final class ExampleRun {
     }
 
     /**
-     * Returns when all members have the same result. Their processes end with this JVM.
+     * Runs an example, and returns when all members have the same result. The members' processes end with this JVM.
      *
      * @throws IllegalArgumentException unless the only operand is the name of an example
      * @throws IOException if a member fails, or the results differ
@@ -123,7 +123,7 @@ public final class ExampleRun {
                 program,
                 String.valueOf(member));
         builder.command().addAll(ports);
-        // Only errors are logged to the console.
+        // With this variable, the process logs only errors to the console.
         builder.environment().put("CONSORT_BACKGROUND", "true");
         Process process = builder.redirectErrorStream(true).start();
         processes.add(process);

@@ -16,16 +16,16 @@ public interface FrontEnd {
         FrontEnd create(List<SandboxMember> existing) throws IOException;
     }
 
-    /** The port of each member. This determines the number of members. */
+    /** Returns the port of each member. The size of the list determines the number of members. */
     List<Integer> ports();
 
-    /** Throws if the port of a member that is not running is in use. */
+    /** Throws if a member is not running and another process is using its port. */
     void checkFree(List<SandboxMember> members) throws IOException;
 
-    /** Configures a new member, which is one of these. */
+    /** Configures a new member. {@code members} lists all members of the sandbox, including the new member. */
     void configure(SandboxMember member, List<SandboxMember> members) throws IOException;
 
-    /** Waits until every member serves clients, and throws if that takes longer than this. */
+    /** Waits until every member serves clients, and throws if that takes longer than {@code wait}. */
     void await(Duration wait) throws IOException;
 
     /** Commands for the user to try. */

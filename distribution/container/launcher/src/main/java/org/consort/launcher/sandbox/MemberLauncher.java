@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.launcher.client.ContainerProcess;
 
-/** Starts the members of the sandbox that do not run, and waits until all see each other. */
+/** Starts the members of the sandbox that are not running, and waits until all members are in one view. */
 final class MemberLauncher {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -41,10 +41,11 @@ final class MemberLauncher {
     }
 
     /**
-     * Starts the members, and returns when the group has formed. Until then, Ctrl-C stops those that were started.
+     * Starts the members, and returns when the group has formed. Until then, Ctrl-C stops the members that this call
+     * has started.
      *
-     * @throws IOException if a container ended, or if the group has not formed in time; the message says how to find
-     *     out why
+     * @throws IOException if a container ended, or if the group has not formed in time; the message explains how to
+     *     find out why
      */
     void run(Duration wait) throws IOException {
         configure();

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds free ports of the loopback, each only once. They are reserved until this is closed. They will probably still be
- * free a moment later; if one is not, the container reports it.
+ * Finds free ports on the loopback interface, and returns each port only once. The ports stay reserved until this
+ * object is closed. They will probably still be free a moment later; if a port is not, the container reports that.
  */
 final class Ports implements AutoCloseable {
 
@@ -21,7 +21,7 @@ final class Ports implements AutoCloseable {
 
     private final List<ServerSocket> held = new ArrayList<>();
 
-    /** Returns the wanted port if it is free, else the usual one, else any. */
+    /** Reserves and returns the wanted port if it is free, otherwise the usual port, otherwise any free port. */
     String reserve(Optional<Integer> wanted, int usual) throws IOException {
         for (int port : List.of(wanted.orElse(usual), usual, 0)) {
             ServerSocket socket = new ServerSocket();

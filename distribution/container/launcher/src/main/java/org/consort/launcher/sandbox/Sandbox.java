@@ -19,7 +19,7 @@ public final class Sandbox {
     private static final int OK = 0;
 
     private static final int DEFAULT_MEMBERS = 3;
-    /** The largest sandbox. */
+    /** The maximum number of members in a sandbox. */
     public static final int MOST_MEMBERS = 9;
 
     private static final int STOP_SECONDS = 20;
@@ -31,7 +31,7 @@ public final class Sandbox {
     private final SandboxReport report;
     private final CommandLine line;
 
-    /** The name is that of the command. */
+    /** Creates the command. {@code name} is the name of the command, which is also the default folder. */
     public Sandbox(Path base, String name, CommandLine line, Optional<FrontEnd.Factory> frontEnds) {
         this.base = base;
         this.frontEnds = frontEnds;
@@ -40,7 +40,7 @@ public final class Sandbox {
         this.report = new SandboxReport(System.getProperty("consort.command", "consort"), name, folder);
     }
 
-    /** Returns the exit code. */
+    /** Runs the command, and returns its exit code. */
     public int run() throws IOException {
         List<String> verbs = line.operands(1);
         String verb = verbs.isEmpty() ? "start" : verbs.get(0);

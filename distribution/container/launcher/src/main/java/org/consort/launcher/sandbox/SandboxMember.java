@@ -18,38 +18,43 @@ import org.consort.launcher.client.HomeFolders;
 /**
  * A member of the sandbox: a container with its own home.
  *
- * @param name of the node and of its folder
- * @param home its folder
+ * @param name the name of the node and of its folder
+ * @param home the member's home folder
  */
 public record SandboxMember(String name, Path home) {
 
     private static final Path HUGE_PAGES = Path.of("/sys/kernel/mm/transparent_hugepage/enabled");
 
     /**
-     * The members share one machine. With G1's defaults, each would grow to 2 GB under load, and copy recent writes
-     * again and again.
+     * JVM options that keep the heap small, because the members share one machine. With G1's defaults, each member
+     * would grow to 2 GB under load, and would repeatedly copy recently written objects.
      */
     private static final String SMALL_HEAP = "-XX:MaxNewSize=128m -XX:GCTimeRatio=3 -XX:MaxTenuringThreshold=1";
 
-    /** Their compilers share its cores, too, so they have to begin early. */
+    /**
+     * A JVM option that starts JIT compilation early, because the members' compilers share the cores of one machine.
+     */
     private static final String FAST_WARMUP = "-XX:CompileThresholdScaling=1";
 
-    /** With the default, three members would not fit into the 64 MiB of shared memory that Docker gives a container. */
+    /**
+     * The size of Aeron's term buffers if Aeron is the spare transport. With the default size, three members would not
+     * fit into the 64 MiB of shared memory that Docker gives a container.
+     */
     private static final String SPARE_TERM_BYTES = String.valueOf(256 << 10);
 
     static final List<String> TRANSPORTS = List.of("tcp", "aeron");
     static final String GROUP = "main";
-    /** The PID of the group's file. */
+    /** The configuration PID of the group, which is also the base name of its file in {@code etc}. */
     public static final String GROUP_FILE = "org.consort.group-" + GROUP;
 
     private static final String HTTP_FILE = "org.consort.http";
 
-    /** Its configuration files. */
+    /** Returns the member's configuration files. */
     public EtcFolder etc() {
         return new EtcFolder(home);
     }
 
-    /** Its container, if that is running. */
+    /** Returns the process of the member's container, if it is running. */
     public Optional<ProcessHandle> process() throws IOException {
         return ContainerProcess.in(home);
     }
@@ -71,7 +76,9 @@ public record SandboxMember(String name, Path home) {
         }
     }
 
-    /** Configures the transport that the group does not start on, so that it can be moved there. */
+    /**
+     * Configures the transport that the group does not use initially, so that the group can later be switched to it.
+     */
     void addSpareTransport() throws IOException {
         if (transports().contains("tcp")) {
             etc().set(fileOf("aeron"), Map.of("bind", "127.0.0.1", "term.bytes", SPARE_TERM_BYTES));
@@ -84,7 +91,10 @@ public record SandboxMember(String name, Path home) {
         return "org.consort.transport." + transport + "-main";
     }
 
-    /** The transports that have a file, beginning with the one in the group's file. */
+    /**
+     * Returns the transports that have a configuration file, beginning with the transport that the group's file
+     * selects.
+     */
     private List<String> transports() throws IOException {
         List<String> files = etc().startingWith("org.consort.transport.");
         String configured = etc().read(GROUP_FILE).getOrDefault("transport", "tcp");
@@ -99,7 +109,10 @@ public record SandboxMember(String name, Path home) {
         return transports;
     }
 
-    /** Assigns ports: its previous ones if they are free, else the ones for its number, else any. */
+    /**
+     * Assigns the member's ports: its previous ports if they are free, otherwise the usual ports for its number,
+     * otherwise any free ports.
+     */
     void choosePorts(Ports ports, int number) throws IOException {
         List<String> transports = transports();
         for (String transport : transports) {
@@ -120,7 +133,10 @@ public record SandboxMember(String name, Path home) {
         etc().set(GROUP_FILE, Map.of("seeds", String.join(", ", addresses)));
     }
 
-    /** Names its transport, so that it stays valid when someone selects the other one in the group's file. */
+    /**
+     * Returns the member's address as a seed. The seed names its transport, so that it stays valid if the user selects
+     * the other transport in the group's file.
+     */
     String seed() throws IOException {
         return transports().get(0) + "@" + address();
     }
@@ -140,8 +156,8 @@ public record SandboxMember(String name, Path home) {
     }
 
     /**
-     * Huge pages, because after {@code kill -9} the others wait until the kernel has freed the memory: 0.2 s for a
-     * gigabyte of small pages.
+     * Returns the JVM options of a member. They request huge pages, because after {@code kill -9} the other members
+     * wait until the kernel has freed the memory, which takes 0.2 s for a gigabyte of small pages.
      */
     private static String jvmOptions() throws IOException {
         boolean mustAskForHugePages = Files.isReadable(HUGE_PAGES)
@@ -149,10 +165,10 @@ public record SandboxMember(String name, Path home) {
         return SMALL_HEAP + " " + FAST_WARMUP + (mustAskForHugePages ? " -XX:+UseTransparentHugePages" : "");
     }
 
-    /** How many members its view has, including itself; 0 while it is not in the group or does not answer. */
+    /** Returns the size of this member's view, or 0 while the member is not in the group or does not answer. */
     int members() {
         try {
-            // The console must be open too. Until then, the launcher answers at its port.
+            // Also require the HTTP console to be open. Until it is, the launcher answers at its port with status 503.
             int status = api().send(new Endpoint.Request("GET", "/v1/groups", Optional.empty()), line -> {});
             Map<String, Object> group = status == HttpURLConnection.HTTP_UNAVAILABLE
                     ? Map.of()
@@ -163,7 +179,7 @@ public record SandboxMember(String name, Path home) {
                     ? members.size()
                     : 0;
         } catch (IOException e) {
-            // Not available yet, or not any more. The caller checks the process.
+            // The member is not available yet, or no longer. The caller checks whether its process is alive.
             return 0;
         }
     }

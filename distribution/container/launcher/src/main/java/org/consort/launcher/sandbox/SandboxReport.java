@@ -9,13 +9,13 @@ import org.consort.commands.TextTable;
 /**
  * Prints information about the sandbox for the user.
  *
- * @param command by which this program was called
- * @param name of the subcommand, which is also the default folder
- * @param folder of the sandbox
+ * @param command the command by which this program was called
+ * @param name the name of the subcommand, which is also the default folder
+ * @param folder the folder of the sandbox
  */
 record SandboxReport(String command, String name, Path folder) {
 
-    /** After a start: lists the members with their addresses, and suggests commands. */
+    /** Lists the members with their addresses after a start, and suggests commands to try. */
     void welcome(List<SandboxMember> members, Optional<FrontEnd> frontEnd) throws IOException {
         TextTable table = new TextTable(List.of("node", "home", "address", "console"));
         for (SandboxMember member : members) {

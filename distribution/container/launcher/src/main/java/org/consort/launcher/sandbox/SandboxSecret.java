@@ -21,7 +21,10 @@ record SandboxSecret(String level, String lines) {
     private static final String FILE = "secrets";
     private static final int BYTES = 32;
 
-    /** Generates a secret for a new sandbox. Otherwise returns that of its first member; empty if it has none. */
+    /**
+     * Generates a secret for a new sandbox. For an existing sandbox, returns the secret of its first member, or empty
+     * if that member has none.
+     */
     static Optional<SandboxSecret> of(SandboxMember first) throws IOException {
         if (!first.etc().exists()) {
             byte[] random = new byte[BYTES];
@@ -38,7 +41,7 @@ record SandboxSecret(String level, String lines) {
                         Files.readString(first.home().resolve(file))));
     }
 
-    /** Gives a new member a copy that only its owner can read. */
+    /** Gives a new member a copy of the secret, in a file that only its owner can read. */
     void copyTo(SandboxMember member) throws IOException {
         Path file = member.home().resolve(FILE);
         Files.deleteIfExists(file);
@@ -47,7 +50,7 @@ record SandboxSecret(String level, String lines) {
         member.etc().set(SandboxMember.GROUP_FILE, Map.of("security", level, "security.secrets", FILE));
     }
 
-    /** Omits the secret. */
+    /** Returns only the security level, so that the secret is never printed. */
     @Override
     public String toString() {
         return level;

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The checks before an upgrade. The archive is missing, so an upgrade that passes the checks fails to unpack it. */
+/**
+ * Tests the checks that precede an upgrade. The archive is missing, so an upgrade that passes the checks fails when it
+ * tries to unpack the archive.
+ */
 @EnabledOnOs(OS.LINUX)
 class UpgradeCommandTest {
 
@@ -75,7 +78,9 @@ class UpgradeCommandTest {
         assertFails(UNPACKS);
     }
 
-    /** Any user can start a process that looks like a container of the distribution. */
+    /**
+     * The pid file is untrusted, because any user can start a process that looks like a container of the distribution.
+     */
     @Test
     void pid_file_that_is_a_named_pipe_does_not_block_an_upgrade() throws Exception {
         assertEquals(

@@ -34,7 +34,7 @@ class ContainerProcessTest {
     @EnabledOnOs(OS.LINUX)
     void zombie_container_process_is_not_reported_as_running(@TempDir Path home)
             throws IOException, InterruptedException {
-        // The shell becomes a 'sleep', which never waits for its children, so the child stays a zombie.
+        // The shell replaces itself with 'sleep', which never reaps its children, so the child stays a zombie.
         Process parent = new ProcessBuilder(
                         "sh", "-c", "exec 3<&0; sh -c 'read end <&3; : -Dconsort.home=.' & echo $!; exec sleep 60")
                 .directory(home.toFile())
@@ -49,7 +49,7 @@ class ContainerProcessTest {
             Files.writeString(other.resolve("run/consort.pid"), pid + "\n");
             assertEquals(Optional.empty(), ContainerProcess.in(other), "it works in another home");
 
-            // Until then, the parent is a shell, which would reap the child.
+            // Wait until the parent has become 'sleep'. Until then it is a shell, which would reap the child.
             awaitStatus(parent.pid(), "Name:\tsleep");
             parent.getOutputStream().close();
             awaitStatus(pid, "Z (zombie)");

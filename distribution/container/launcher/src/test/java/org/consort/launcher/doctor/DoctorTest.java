@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the doctor reports about nodes that can't join, each for a different reason. */
+/** Tests what {@code consort doctor} reports about nodes that cannot join, each for a different reason. */
 class DoctorTest {
 
     private static final long HOUR_MILLIS = 3_600_000;
@@ -82,7 +82,7 @@ class DoctorTest {
         Files.write(home.resolve("etc").resolve(pid + ".cfg"), List.of(lines));
     }
 
-    /** A node named {@code d} with these seeds. */
+    /** Configures a node named {@code d} with the given address and seeds. */
     private void node(String address, String... seeds) throws IOException {
         write("org.consort.node", "name = d");
         write("org.consort.transport.tcp-main", "port = " + address.substring(address.indexOf(':') + 1));
@@ -224,7 +224,7 @@ class DoctorTest {
         String a = member("a", System.currentTimeMillis(), "main");
         node(freeAddress(), a, "192.0.2.1:7800");
 
-        // A test must not contact these addresses.
+        // Run only the file checks, because a test must not contact these addresses.
         List<Finding> found = FileChecks.read(CheckedNode.of(home, Optional.empty()));
 
         assertEquals(1, found.size(), found::toString);
@@ -382,7 +382,7 @@ class DoctorTest {
         found.forEach(each -> assertTrue(each.remedy().startsWith("bring the missing nodes back"), each::toString));
     }
 
-    /** Sends the same response to each client, once it has sent something. */
+    /** Starts a thread that sends the same response to each client as soon as the client has sent something. */
     private static void answer(ServerSocket server, String words) {
         Thread thread = new Thread(
                 () -> {
@@ -393,7 +393,7 @@ class DoctorTest {
                                 client.getOutputStream().write(words.getBytes(StandardCharsets.US_ASCII));
                             }
                         } catch (IOException e) {
-                            // Closed by the test or by the client: in both cases there is nobody to answer.
+                            // The test or the client has closed the socket, so there is no client to answer.
                             continue;
                         }
                     }

@@ -20,7 +20,9 @@ final class CounterMachine implements StateMachine {
         return number;
     }
 
-    /** Entries from other members are not trusted: one of the wrong length changes nothing, at any member. */
+    /**
+     * Adds the entry's amount to the number. Entries from other members are not trusted, so every member ignores an entry that has the wrong length.
+     */
     @Override
     public ByteBuffer apply(Entry entry) {
         if (entry.length() != Long.BYTES) {
@@ -34,7 +36,7 @@ final class CounterMachine implements StateMachine {
     @Override
     public void viewChanged(View view) {}
 
-    /** Captures the number as it is now; the log may have moved on when it is written. */
+    /** Captures the current number, because more entries may be applied before the snapshot is written. */
     @Override
     public Snapshot snapshot() {
         long now = number;

@@ -21,7 +21,7 @@ public final class TicketCommand {
         this.tickets = tickets;
     }
 
-    /** Returns a name and its number. */
+    /** Returns a message with the person's name and ticket number. */
     public String next(String who) {
         return who + " has number " + tickets.next(who);
     }

@@ -12,8 +12,7 @@ import org.consort.service.Replicated;
 import org.osgi.service.component.annotations.Component;
 
 /**
- * The service object. Its properties tell the group to replicate it: the oldest member that has one answers, and another one
- * takes over with the same state.
+ * The service object. Its component properties make the group replicate it: the oldest member that has the service answers the calls, and if that member fails, another member takes over with the same state.
  */
 @Component(
         property = {

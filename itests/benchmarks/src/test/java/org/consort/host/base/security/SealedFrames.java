@@ -11,7 +11,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** One frame sealed and opened, and what the JVM's cipher takes for that alone. */
+/** Benchmarks sealing and opening one frame, and the JVM's cipher alone for comparison. */
 @State(Scope.Thread)
 public class SealedFrames {
 
@@ -30,7 +30,7 @@ public class SealedFrames {
         return new FrameCipher[] {new FrameCipher(key, level), new FrameCipher(key, level)};
     }
 
-    /** Makes both ends of a link at each level. */
+    /** Creates the ciphers for both ends of a link at each security level. */
     @Setup
     public void link() throws GeneralSecurityException {
         frame = new byte[bytes + FrameCipher.TAG_BYTES];
@@ -46,13 +46,13 @@ public class SealedFrames {
         }
     }
 
-    /** At the level {@code encrypted}. */
+    /** Seals and opens a frame at the security level {@code encrypted}. */
     @Benchmark
     public void encrypted() {
         pass(encrypted);
     }
 
-    /** At the level {@code authenticated}. */
+    /** Seals and opens a frame at the security level {@code authenticated}. */
     @Benchmark
     public void authenticated() {
         pass(authenticated);

@@ -14,8 +14,9 @@ import org.osgi.framework.BundleActivator;
 import org.osgi.framework.BundleContext;
 
 /**
- * A bundle of a feature that misbehaves on demand. It obeys files next to its container's home, named
- * {@code HOME-BUNDLE-VERSION.BEHAVIOUR}. It appends each start to the file {@code starts}, which all homes share.
+ * A feature bundle that misbehaves on demand. It is controlled by files next to its container's home, named
+ * {@code HOME-BUNDLE-VERSION.BEHAVIOUR}. Each time it starts, it appends a line to the file {@code starts}, which all
+ * homes share.
  */
 public class Plugin implements BundleActivator {
 

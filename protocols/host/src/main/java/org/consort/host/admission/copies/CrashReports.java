@@ -42,16 +42,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes sure that the others learn what they need to know if this member dies; see {@link CrashReport}. When only the
- * process dies, the {@link CrashReporter} sends the report. When the whole machine does, the node sends it when it is
- * back: it is on disk with this member's last view. Group's thread.
+ * Produces this member's crash report, and processes the crash reports of other members; see {@link CrashReport}. A
+ * report lets the surviving members decide whether they may continue without the dead member. If only the process dies,
+ * the {@link CrashReporter} sends the report. If the whole machine fails, the node sends the report after its restart,
+ * from the file that holds this member's last view. Runs on the group's thread.
  */
 public final class CrashReports implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(CrashReports.class);
     private static final int EARLY_LIMIT = 64;
     private static final long RETRY_NANOS = 1_000_000_000L;
-    /** Much shorter than the time for which a certificate stays valid after it was replaced. */
+    /**
+     * How often the reporter's signed message is renewed. This is much shorter than the time for which a certificate
+     * stays valid after it was replaced.
+     */
     private static final long RENEWAL_NANOS = 600_000_000_000L;
 
     private final MemberContext context;
@@ -70,8 +74,8 @@ public final class CrashReports implements MembershipListener {
     private final Set<MemberId> recordedLeftOut = new HashSet<>();
     private Set<MemberId> recordedMissing = Set.of();
     /**
-     * Reports of nodes that are not in a view yet. They may have ended while they were being admitted, and are then in
-     * the next view.
+     * Crash reports of nodes that are not in this member's view yet. Such a node may have died while it was being
+     * admitted, and then appears in the next view.
      */
     private final Map<MemberId, CrashReport> early = new LinkedHashMap<>();
 
@@ -81,14 +85,17 @@ public final class CrashReports implements MembershipListener {
     private boolean writing;
     private boolean changed;
     private boolean warned;
-    /** False in a durable group and under {@code last-survivor}, where a report changes no majority. */
+    /**
+     * True if the group depends on crash reports. False in a durable group and under {@code last-survivor}, where a
+     * report does not affect the majority.
+     */
     private volatile boolean needsReports = true;
 
     private boolean prepared;
     private Runnable whenPrepared = () -> {};
     private Optional<CrashReport> end = Optional.empty();
     private volatile boolean closed;
-    /** Whether the last attempt to write the last view has failed. */
+    /** True if the last attempt to write the last-view file failed. */
     private volatile boolean unstored;
 
     private long nextAnnouncementNanos = Long.MIN_VALUE;
@@ -96,9 +103,9 @@ public final class CrashReports implements MembershipListener {
     private int securityVersion;
 
     /**
-     * What has to be written.
+     * One update of the crash reporter's message and of the last-view file.
      *
-     * @param addresses where the message is sent if this process ends
+     * @param addresses where the reporter sends the message if this process ends
      */
     private record Update(
             Set<MemberId> leftOut, Set<MemberId> missing, LastView last, List<String> addresses, byte[] message) {}
@@ -129,7 +136,7 @@ public final class CrashReports implements MembershipListener {
 
     // ---- after a restart
 
-    /** Reads what an earlier incarnation has written. */
+    /** Prepares the crash reporter, and starts reading the last-view file that an earlier incarnation has written. */
     public void begin() {
         context.executors().records().execute(reporter::prepare);
         if (!keepsFiles) {
@@ -139,7 +146,7 @@ public final class CrashReports implements MembershipListener {
         context.executors().storage().execute(this::read);
     }
 
-    /** Storage executor. */
+    /** Reads the last-view file and passes the result to the group's thread. Runs on the storage executor. */
     private void read() {
         if (closed) {
             return;
@@ -151,7 +158,7 @@ public final class CrashReports implements MembershipListener {
             found = LastViewFile.read(disk);
             isNew = found.isEmpty();
         } catch (DiskInUseException e) {
-            // Without the last view, this node could bootstrap another group.
+            // Retries, because without its last view this node could bootstrap a second group.
             context.execute(() -> context.explain(String.valueOf(e.getMessage())));
             context.environment()
                     .after(RETRY_NANOS, () -> context.executors().storage().execute(this::read));
@@ -170,7 +177,8 @@ public final class CrashReports implements MembershipListener {
         boolean forgets = isDamaged;
         context.execute(() -> {
             reading = false;
-            // An earlier incarnation in this process may have passed the members on.
+            // A damaged file is no loss if an earlier incarnation in this process has passed on the names of the
+            // members.
             context.notes().lastViewLost(forgets && context.notes().others().isEmpty());
             last.ifPresent(this::restoreLastView);
             if (wasInNone && context.notes().others().isEmpty()) {
@@ -190,7 +198,7 @@ public final class CrashReports implements MembershipListener {
                 last.addresses());
         context.notes().endedOnDisk(last.report());
         previousTimeline = OptionalLong.of(last.report().timeline());
-        // Under last-survivor, protocols generate timelines without a timestamp.
+        // Under last-survivor, protocols generate timeline IDs that contain no timestamp, so the ID is not recorded.
         if (context.settings().policy() != View.Policy.LAST_SURVIVOR) {
             context.notes().noteTimeline(last.report().timeline(), before.incarnation());
         }
@@ -199,27 +207,29 @@ public final class CrashReports implements MembershipListener {
             context.finish(End.MUST_REJOIN, "the clock of this node was set back since its last start");
             return;
         }
-        // So the nodes of one machine can stop and start one after the other.
+        // Does not wait for former members at whose loopback address no process listens. This lets the nodes of one
+        // machine be stopped and then restarted one after the other.
         List<String> others = new ArrayList<>(last.others());
         others.removeIf(name -> context.environment().isVacant(last.leftBehind().getOrDefault(name, "")));
         context.notes().wasWith(others);
         last.addresses().forEach(onAddress);
     }
 
-    /** True until this node knows in which view it was last. Meanwhile it does not look for the group. */
+    /** Returns true while the last-view file is being read. Until then, this node does not search for the group. */
     public boolean isReading() {
         return reading;
     }
 
-    /** Whether the last view on disk, which an earlier incarnation has written, is on this timeline. */
+    /** Returns true if the last view that an earlier incarnation has written to disk is on the given timeline. */
     public boolean wasLastOn(long timeline) {
         return previousTimeline.equals(OptionalLong.of(timeline));
     }
 
     /**
-     * At every tick. A node that looks for the group reports the ends of its earlier incarnations to all nodes in
-     * reach. A member reports the deaths that it knows of to the others, until there is a view without the dead: the
-     * reporter may not have reached all of them.
+     * Repeats crash reports periodically; called at every tick. A node that is searching for the group sends the
+     * reports of its earlier incarnations to all reachable nodes. A member forwards the reports of dead members to the
+     * other members until a view removes the dead members, because the crash reporter may not have reached every
+     * member.
      */
     public void tick(long nowNanos) {
         if (nowNanos < nextAnnouncementNanos) {
@@ -247,9 +257,12 @@ public final class CrashReports implements MembershipListener {
         }
     }
 
-    // ---- reports of others
+    // ---- crash reports of other members
 
-    /** The dead member's node has returned, or another member passes a report on. */
+    /**
+     * Handles a crash report that another node has sent: either the dead member's own node, which may have restarted,
+     * or a member that forwards the report.
+     */
     public void onForwardedReport(MemberId from, ByteReader in, long nowNanos) {
         CrashReport report = CrashReport.read(in);
         in.atEnd();
@@ -272,7 +285,7 @@ public final class CrashReports implements MembershipListener {
         accept(report, nowNanos);
     }
 
-    /** The reporter of the dead member's process has sent this. */
+    /** Handles a crash report that the dead member's crash reporter has sent. */
     public void reported(MemberId dead, byte[] content, long nowNanos) {
         ByteReader in = ByteReader.of(content);
         CrashReport report = CrashReport.read(in);
@@ -284,7 +297,9 @@ public final class CrashReports implements MembershipListener {
     }
 
     private void accept(CrashReport report, long nowNanos) {
-        // The node may be about to rejoin: the next view that is written either includes it, or no longer has its name.
+        // Updates the last-view file, because the crashed node has retained no state and no longer counts as missing.
+        // If that node is about to rejoin, the next view that is written either includes it as a member or no longer
+        // has its name.
         if (!report.isRetained() && state.missing().crashed(report.member()) && context.isServing()) {
             write();
         }
@@ -292,7 +307,7 @@ public final class CrashReports implements MembershipListener {
         if (!context.isServing() || peer == null || !peer.isMember()) {
             early.put(report.member(), report);
             if (report.isOfJoiner() && context.isServing()) {
-                // The protocol may count it already, in a view that is not committed yet.
+                // The protocol may already count the joiner as a member, in a view that is not committed yet.
                 epochs.crashed(report.member(), nowNanos);
                 epochs.neverEntered(report.member(), nowNanos);
             }
@@ -320,8 +335,8 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * For the message of a blocked group: sentences about the members that seem to have crashed without a report. Empty
-     * if there are none.
+     * Returns advice about the members that seem to have crashed without a crash report, for the status message of a
+     * blocked group. Returns an empty string if there are none.
      */
     public String missingReports() {
         String names = peers.members().stream()
@@ -341,8 +356,9 @@ public final class CrashReports implements MembershipListener {
     // ---- while this node is a member, or about to become one
 
     /**
-     * Before this node is admitted: whether the others would learn what they have to know if it died right after that.
-     * If not, this call prepares it, and {@code then} runs as soon as that is done.
+     * Returns true if this node's crash report is in place, so that the members would receive it if this node died
+     * right after its admission. Otherwise starts preparing the report, and runs {@code then} as soon as that is done.
+     * Called before this node asks to be admitted.
      */
     public boolean isPrepared(Runnable then) {
         whenPrepared = then;
@@ -364,7 +380,8 @@ public final class CrashReports implements MembershipListener {
 
     @Override
     public void epochBegan(View view, Cause cause) {
-        // A member in this epoch has passed every decision of the last one, whose protocol can no longer report that.
+        // Forgets the recorded exclusions. A member in the new epoch has applied every decision of the previous epoch,
+        // whose protocol can no longer report that it includes the member again.
         leftOut.clear();
         recordedLeftOut.clear();
         entered(view);
@@ -376,7 +393,8 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * This member is in another view, or in another epoch. A dead member that was ahead of it may no longer be ahead.
+     * Updates the crash report after this member has entered a new view or epoch. Also checks the reports of dead
+     * members again, because a dead member that was ahead of this member may no longer be ahead.
      */
     private void entered(View view) {
         if (view.number() != number) {
@@ -393,8 +411,8 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * Before another node is admitted: whether this one would remember after a crash that the other one may have the
-     * group's state. If not, this call records it.
+     * Records on disk that a joiner may have the group's state, so that this node would remember it after a crash.
+     * Returns true once the record is written. Called before the joiner is admitted.
      */
     public boolean recordJoiner(Member joiner) {
         if (state.missing().add(joiner)) {
@@ -403,7 +421,10 @@ public final class CrashReports implements MembershipListener {
         return recordedMissing.contains(joiner.id());
     }
 
-    /** A node was not admitted after all. If this one restarted, it would wait for that node. */
+    /**
+     * Removes the record of a joiner that was not admitted after all. Otherwise this node would wait for the joiner
+     * after a restart.
+     */
     public void forget(MemberId joiner) {
         if (state.missing().forget(joiner)) {
             write();
@@ -411,8 +432,9 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * At every tick of a member: renews the reporter's message now and then, since the certificate that has signed it
-     * may be replaced, and at once when the secrets change. Also writes the last view again if that has failed.
+     * Renews the crash reporter's message periodically, because the certificate that signed it may be replaced, and
+     * immediately when the secrets change. Also retries a failed write of the last-view file. Called at every tick
+     * while this node is a member.
      */
     public void renew(long nowNanos) {
         if (nowNanos >= nextRenewalNanos
@@ -461,7 +483,7 @@ public final class CrashReports implements MembershipListener {
         });
     }
 
-    /** What the others have to know if this member dies now. */
+    /** Returns the report that the other members would need if this member died now. */
     private CrashReport report() {
         View view = state.view();
         Set<Integer> ordinals = new HashSet<>();
@@ -481,7 +503,7 @@ public final class CrashReports implements MembershipListener {
                 addresses.add(state.addressOf(member));
             }
         }
-        // A member that has no address here was recovered over another transport.
+        // A member has no address on this transport if it was recovered over another transport.
         addresses.removeIf(String::isEmpty);
         byte[] message = new byte[0];
         try {
@@ -498,7 +520,7 @@ public final class CrashReports implements MembershipListener {
                 message);
     }
 
-    /** Where the other members are, and those that may still have the group's state. */
+    /** Returns the addresses of the other members, and of the former members that may still have the group's state. */
     private List<String> addressesOfOthers() {
         List<String> addresses = new ArrayList<>();
         for (Member member : state.view().members()) {
@@ -518,7 +540,7 @@ public final class CrashReports implements MembershipListener {
         return addresses;
     }
 
-    /** If this fails, no outdated report is sent. */
+    /** Passes the new message to the crash reporter. If that fails, the reporter does not send an outdated report. */
     private void report(Update update) {
         try {
             if (update.addresses().isEmpty() || update.message().length == 0) {
@@ -527,7 +549,7 @@ public final class CrashReports implements MembershipListener {
                 reporter.set(key(), update.addresses(), update.message());
             }
         } catch (IOException e) {
-            // The next reporter will send this one.
+            // The message is kept, and the next reporter process will send it.
             warnOnce("its crash can't be reported: " + e.getMessage());
         } catch (IllegalArgumentException e) {
             reporter.remove(key());
@@ -539,7 +561,10 @@ public final class CrashReports implements MembershipListener {
         return context.name() + " " + context.self();
     }
 
-    /** Returns true if nothing is left on disk that is out of date, which would mislead the others. */
+    /**
+     * Writes the last-view file, or discards the old file if the write fails. Returns false if an outdated file remains
+     * on disk, where it would mislead the other members after a crash.
+     */
     private boolean store(LastView last) {
         try {
             file.write(last);
@@ -591,7 +616,8 @@ public final class CrashReports implements MembershipListener {
             recordedMissing = update.missing();
             if (update.last().report().number() == number) {
                 recordedLeftOut.addAll(update.leftOut());
-                // The next write may remove a member that was included meanwhile.
+                // A member that the protocol has included again during this write does not count as recorded, because
+                // the next write may remove it from the report.
                 recordedLeftOut.retainAll(leftOut);
             }
             if (changed) {
@@ -613,24 +639,27 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * This member is about to end, although its process continues: sends the others what they would need to know after
-     * a crash.
+     * Sends the other members this member's crash report, because this member is about to end while its process
+     * continues.
      *
-     * @param agreed whether they have a view without it, so that none waits for this
-     * @param isHandedOver whether it has asked for that view. They then have all its entries, and need not wait for a
-     *     node that may never return
+     * @param agreed whether the other members have agreed on a view without this member, so that none of them waits for
+     *     the report
+     * @param isHandedOver whether this member has requested that view. The other members then have all its entries, and
+     *     need not wait for a node that may never return
      */
     public void announceEnd(boolean agreed, boolean isHandedOver) {
         CrashReport last = isHandedOver ? report() : markIfRetained(report());
         end = Optional.of(last);
-        // Otherwise the next incarnation would announce the report on disk, which denies that state is retained.
+        // Passes the report on to the next incarnation. That incarnation would otherwise announce the report on disk,
+        // which states that no state is retained.
         if (!agreed || last.isRetained()) {
             context.notes().ended(last);
         }
         send(last, peers.members(), context.now());
         if (last.isRetained()) {
             Update update = update(last);
-            // Without its transport, this member can't encode a new report. The others still need the previous one.
+            // Without its transport, this member can't encode a new report. The previous report then stays in place,
+            // because the other members still need it.
             if (update.message().length > 0) {
                 context.executors().records().execute(() -> report(update));
             }
@@ -641,9 +670,12 @@ public final class CrashReports implements MembershipListener {
         return retained.index() > 0 ? last.retained() : last;
     }
 
-    /** This node gives up joining. The others may count it as a member already, but it has taken part in nothing. */
+    /**
+     * Announces that this node has given up joining. The members may already count it as a member, so the report states
+     * that it has taken no part in the protocol.
+     */
     public void announceGivingUp() {
-        // Nobody counts a joiner that has not received the group's state yet.
+        // No report is needed before the joiner has received the group's state, because no member counts it until then.
         state.findView().ifPresent(view -> {
             CrashReport last = markIfRetained(CrashReport.ofJoiner(context.self(), state.epoch(), view.timeline()));
             context.notes().ended(last);
@@ -654,16 +686,17 @@ public final class CrashReports implements MembershipListener {
     }
 
     /**
-     * This member has ended.
+     * Sends or withdraws the crash report, and updates or deletes the last-view file. Called when this member has
+     * ended.
      *
-     * @param left whether the others have agreed on a view without it, or there are none. If not, they may wait for its
-     *     report
-     * @param isSuspended whether this node is about to return. The others may then have closed their ports for the same
-     *     reason, and still have the state
+     * @param left whether the other members have agreed on a view without this member, or there are no other members.
+     *     If not, they may be waiting for its report
+     * @param isSuspended whether this node is about to return. The other members may then be suspended too, so that
+     *     their ports are closed although they still have the state
      */
     public void close(boolean left, boolean isSuspended) {
-        // The others have the group's state. If this node returns, it must hear from them before it bootstraps the
-        // group.
+        // Keeps the last view, because the other members still have the group's state. If this node returns, it must
+        // get an answer from them before it may bootstrap the group.
         Optional<LastView> remembered = left && !state.otherNames().isEmpty()
                 ? end.map(last -> new LastView(
                         last,
@@ -671,7 +704,8 @@ public final class CrashReports implements MembershipListener {
                         addressesOfOthers(),
                         isSuspended ? Map.of() : leftBehind()))
                 : Optional.empty();
-        // The others may not have heard that this member has left, and would wait for it.
+        // The report is withdrawn only if this member was alone. Other members may have missed that this member has
+        // left, and would wait for it.
         boolean isAlone = left && state.view().size() == 1;
         Optional<Update> ofProcess = end.filter(CrashReport::isRetained).map(last -> update(last.ofProcess()));
         ofProcess.ifPresent(update -> retained.isReportedAs(key()));
@@ -681,7 +715,8 @@ public final class CrashReports implements MembershipListener {
             } else {
                 reporter.send(key());
             }
-            // If the process dies now, what it has retained dies, too, and nobody has to wait for it.
+            // Registers a new report for the process. If the process dies, its retained state is lost too, and no node
+            // has to wait for that state.
             ofProcess.ifPresent(this::report);
         });
         closed = true;

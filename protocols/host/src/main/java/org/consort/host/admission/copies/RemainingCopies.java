@@ -25,22 +25,32 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
 
 /**
- * Lets a blocked in-memory group continue automatically when the reachable members have all remaining copies of its
- * state: every other node that may have had it asks to join, and has none. Waiting for them could bring nothing back.
- * See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
+ * Lets a blocked in-memory group continue automatically when its reachable members hold all remaining copies of the
+ * state. That is the case when every other node that may have had the state has asked to join and has reported that it
+ * has none, so that waiting longer could not recover any data. See {@code docs/internals/adr/0041-retained-state.md}.
+ * Runs on the group's thread.
  */
 public final class RemainingCopies {
 
     private static final int LIMIT = 256;
-    /** With a majority in reach, the protocol nearly always continues by itself. */
+    /**
+     * The factor by which the waiting time grows while a majority is reachable, because the protocol then nearly always
+     * recovers by itself.
+     */
     private static final int MAJORITY_FACTOR = 4;
 
-    /** Receives the decisions. */
+    /** Is notified of the steps that this member has to take to continue the blocked group. */
     public interface Listener {
-        /** All nodes have to ask once more, also joiners that were accepted before and wait for dead members. */
+        /**
+         * Called when the final round begins, in which every node has to repeat its join request. That includes joiners
+         * that were accepted earlier and are waiting for dead members.
+         */
         void onLastRound();
 
-        /** No other node can have the group's state, and this member is the one that has to continue the group. */
+        /**
+         * Called when no other node can have the group's state, and this member is responsible for continuing the
+         * group.
+         */
         void onlyCopiesRemain();
     }
 
@@ -50,23 +60,26 @@ public final class RemainingCopies {
     private final PeerLinks peers;
     private final Listener listener;
     private final Map<String, Asking> asking = new HashMap<>();
-    /** Names of those that have asked in this round. */
+    /** The names of the nodes that have repeated their join request with the number of the current round. */
     private final Set<String> confirmed = new HashSet<>();
-    /** A round ends when something new is learned. Requests repeat its number, since old ones can arrive late. */
+    /**
+     * The number of the current round. A new round begins whenever new information arrives. Join requests echo the
+     * number, because stale requests can arrive late.
+     */
     private long round;
 
     private final long quietNanos;
     private boolean hasMajority;
-    /** When the group last had enough members, or something new was learned. */
+    /** The time at which the group last had enough members, or new information last arrived. */
     private long changedNanos;
     /**
-     * Whether all have to ask once more. If they do, nothing has changed for so long that no crash report can help any
-     * more.
+     * True during the final round, in which every node has to repeat its join request. That round begins when nothing
+     * has changed for so long that no crash report can unblock the group any more.
      */
     private boolean isLastRound;
 
     /**
-     * A node without the group's state.
+     * A node that has asked to join, with what it has reported about its former members and its copy of the state.
      *
      * @param others see {@link JoinRequest#others}
      */
@@ -83,7 +96,7 @@ public final class RemainingCopies {
         this.quietNanos = 2 * context.settings().timing().suspicionNanos();
     }
 
-    /** A node asks this member to admit it. */
+    /** Records a join request that this member has received. */
     public void asked(JoinRequest request, long nowNanos) {
         MemberId id = request.joiner().id();
         if (asking.size() >= LIMIT) {
@@ -97,7 +110,8 @@ public final class RemainingCopies {
         if (!now.equals(asking.put(id.name(), now))) {
             confirmed.remove(id.name());
             if (mayHaveState().contains(id.name())) {
-                // It may have had the state until now, and have given it to nodes that had none when they asked.
+                // Starts a new round. The node may have had the state until now, and may have passed it to nodes that
+                // had none when they sent their requests.
                 change(nowNanos);
             }
         } else if (request.round() == round) {
@@ -116,14 +130,14 @@ public final class RemainingCopies {
         round++;
     }
 
-    /** What the requests have to repeat. */
+    /** Returns the number of the current round, which join requests have to echo. */
     public long round() {
         return round;
     }
 
     /**
-     * Names of all other nodes that may have had the group's state: those that this one knows, and those that they
-     * remember.
+     * Returns the names of all other nodes that may have had the group's state: the nodes that this member knows, and,
+     * transitively, the nodes that they name in their join requests.
      */
     private Set<String> mayHaveState() {
         Set<String> names = new TreeSet<>();
@@ -137,14 +151,17 @@ public final class RemainingCopies {
         return names;
     }
 
-    /** Those of them that are not in this member's view and have not returned. */
+    /**
+     * Returns the names of the nodes that may have had the group's state, are not in this member's view, and have not
+     * asked to join.
+     */
     public Set<String> unheard() {
         Set<String> names = mayHaveState();
         names.removeIf(name -> state.view().member(name).isPresent() || asking.containsKey(name));
         return names;
     }
 
-    /** Whether the group can't continue, and no other node can have its state. */
+    /** Returns true if the group is blocked and no node other than the reachable members can have its state. */
     public boolean noOtherNodeHasState() {
         return isBlocked() && decide().action() != Action.WAIT;
     }
@@ -163,8 +180,9 @@ public final class RemainingCopies {
     }
 
     /**
-     * If all members are in reach, the protocol continues. A static policy names the nodes without which nobody may
-     * continue.
+     * Returns true if this in-memory group is blocked in a way that this class may resolve. That is not so if all
+     * members are reachable, because the protocol then recovers by itself, or under the static policy, which names the
+     * nodes without which the group must not continue.
      */
     private boolean isBlocked() {
         return !state.isDurable()
@@ -192,8 +210,9 @@ public final class RemainingCopies {
     }
 
     /**
-     * A node that remembers nobody can't say who else was in the group. One that was in it, but says that it was in
-     * none, has lost its files.
+     * Returns true if the named node has credibly confirmed in this round that it has no state. A node that remembers
+     * no other members does not count, because it can't report who else was in the group. Neither does a member that
+     * claims never to have been in the group, because it has lost its files.
      */
     private boolean hasNoState(String name) {
         Optional<Set<String>> others =
@@ -203,14 +222,20 @@ public final class RemainingCopies {
                 && (state.view().member(name).isEmpty() || !others.get().equals(Set.of(name)));
     }
 
-    /** Names of the members that are back without the group's state, but can't say who else may have it. */
+    /**
+     * Returns the names of the members that have returned without the group's state, but can't report which other nodes
+     * may have it.
+     */
     public Set<String> withoutFiles() {
         Set<String> names = new TreeSet<>(confirmed);
         names.removeIf(name -> !asking.containsKey(name) || hasNoState(name));
         return names;
     }
 
-    /** At every tick of a member. */
+    /**
+     * Advances the rounds while the group is blocked, and continues the group once no other node can have its state.
+     * Called at every tick while this node is a member.
+     */
     public void tick(long nowNanos) {
         boolean was = hasMajority;
         boolean isBlocked = isBlocked();
@@ -250,8 +275,9 @@ public final class RemainingCopies {
     }
 
     /**
-     * One member has to begin: if two continued alone, one of them would have to give up what it has ordered since. It
-     * is the oldest of those that are in the newest view, since others may not know all members.
+     * Returns true if this member is responsible for continuing the group. Only one member may do so: if two continued
+     * separately, one would have to discard the entries that it has ordered since. The oldest reachable member that is
+     * in the newest view is chosen, because members in older views may not know all members.
      */
     private boolean isInitiator() {
         long newest = state.view().members().stream()
@@ -266,7 +292,7 @@ public final class RemainingCopies {
                 .isPresent();
     }
 
-    /** The number of the view that a member is in, as far as it has reported. */
+    /** Returns the number of the latest view that the given member has reported to be in. */
     private long viewNumber(Member member) {
         return peers.find(member.id())
                 .map(PeerSummary::viewNumber)

@@ -1,5 +1,5 @@
 /**
- * Finds out which nodes may still have a copy of the state of a group in memory, so that the group can continue from
+ * Finds out which nodes may still have a copy of the state of an in-memory group, so that the group can continue from
  * the copies that remain.
  *
  * <p>Read {@link org.consort.host.admission.copies.RemainingCopies} first.

@@ -15,18 +15,19 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.SeedSources;
 
 /**
- * Where to look for the group: the configured seeds, with the current addresses of each source in its place.
- * {@code dns:HOST:PORT} stands for all addresses of a name, {@code file:PATH} for the lines of a file. Every request
- * for the addresses starts another lookup on a worker thread, for as long as the member runs. Group's thread.
+ * Resolves the configured seeds to the addresses at which a node searches for its group. A seed is an address or a
+ * source of addresses: {@code dns:HOST:PORT} expands to all addresses of a host name, and {@code file:PATH} to the
+ * lines of a file. Every request for the addresses starts another lookup on a worker thread, for as long as the member
+ * runs. Runs on the group's thread.
  */
 public final class Discovery {
 
     private static final int FILE_LIMIT_BYTES = 64 << 10;
 
-    /** What the sources returned: addresses, and for each source without any, the reason. */
+    /** The result of a lookup: the addresses that were found, and the reason for each source that failed. */
     public record Found(List<String> addresses, Map<String, String> missing) {}
 
-    /** Resolves a host name to addresses with this port. */
+    /** Resolves a host name to its addresses, each combined with the given port. */
     public interface Resolver {
         List<String> addressesOf(String host, String port) throws IOException;
     }
@@ -36,7 +37,10 @@ public final class Discovery {
     private boolean looksUp;
     private Optional<Found> found = Optional.empty();
 
-    /** The worker clears it, so that the lookups continue even if a full heap has lost a result. */
+    /**
+     * True while a lookup is running. The worker thread clears the flag itself, so that lookups continue even if a
+     * result was lost because the heap was full.
+     */
     private volatile boolean looking;
 
     Discovery(MemberContext context, List<String> seeds) {
@@ -51,12 +55,15 @@ public final class Discovery {
         found = Optional.empty();
     }
 
-    /** Whether there is anything to look up. */
+    /** Returns true if any seed is a DNS name or file that has to be looked up. */
     boolean looksUp() {
         return looksUp;
     }
 
-    /** Whether the sources have answered, even if without any address. If not, a lookup starts. */
+    /**
+     * Returns true if no lookup is needed or a lookup has completed, even without finding an address. Otherwise starts
+     * a lookup.
+     */
     boolean isReady() {
         if (looksUp && found.isEmpty()) {
             startLookup();
@@ -65,7 +72,7 @@ public final class Discovery {
         return true;
     }
 
-    /** The addresses that the last lookup found. Starts another lookup. */
+    /** Returns the addresses that the last lookup found, and starts another lookup. */
     public List<String> addresses() {
         if (!looksUp) {
             return seeds;
@@ -74,12 +81,15 @@ public final class Discovery {
         return found.map(Found::addresses).orElse(List.of());
     }
 
-    /** Sources that returned nothing, and why. The group may be at an address that they would have returned. */
+    /**
+     * Returns the sources whose last lookup failed, each with the reason. The group may be at an address that such a
+     * source would have returned.
+     */
     Map<String, String> missing() {
         return found.map(Found::missing).orElse(Map.of());
     }
 
-    /** Does nothing while a lookup runs. */
+    /** Starts a lookup on a worker thread, unless one is already running. */
     private void startLookup() {
         if (looking) {
             return;
@@ -97,7 +107,10 @@ public final class Discovery {
         });
     }
 
-    /** Looks up valid seeds, and blocks meanwhile. If a source fails, keeps the addresses that were found before. */
+    /**
+     * Resolves the given seeds, whose syntax must be valid, and blocks until that is done. If a source fails, the
+     * result also includes the addresses that were found before.
+     */
     public static Found find(List<String> sources, List<String> before, Resolver resolver) {
         List<String> addresses = new ArrayList<>();
         Map<String, String> missing = new LinkedHashMap<>();
@@ -131,7 +144,8 @@ public final class Discovery {
         if (Files.size(file) > FILE_LIMIT_BYTES) {
             throw new IOException("the file is larger than " + FILE_LIMIT_BYTES + " bytes");
         }
-        // Editors may add a byte order mark, or save comments in another encoding.
+        // The file is decoded leniently, because editors may add a byte order mark, or save comments in another
+        // encoding.
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                 .replaceFirst("^\ufeff", "")
                 .lines()

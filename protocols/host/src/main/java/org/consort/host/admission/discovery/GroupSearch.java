@@ -20,8 +20,9 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.spi.transport.ChannelHandler;
 
 /**
- * Looks for the group in rounds. In each round it dials every known address, and then names the nodes that answered one
- * after the other, so that they can be asked. {@link Seeds} keeps the answers. Group's thread.
+ * Searches for the group in rounds, on behalf of a node that wants to join. In each round it dials every known address,
+ * and then selects the nodes that answered one after the other, so that the caller can send each a join request.
+ * {@link Seeds} stores the answers. Runs on the group's thread.
  */
 public final class GroupSearch {
 
@@ -50,7 +51,10 @@ public final class GroupSearch {
     private Optional<MemberId> atFirstSeed = Optional.empty();
     private int rounds;
     private boolean inRound;
-    /** Sponsors whose transfers made no progress. They are asked again only after a round without another sponsor. */
+    /**
+     * The sponsors whose state transfers made no progress. They are asked again only after a round that has found no
+     * other sponsor.
+     */
     private final Set<MemberId> stalledSponsors = new HashSet<>();
 
     /**
@@ -81,17 +85,17 @@ public final class GroupSearch {
         learned.forEach(address -> seeds.learn(normalize(address)));
     }
 
-    /** What is known about each address. */
+    /** Returns the addresses that are searched, with the latest result for each. */
     public Seeds seeds() {
         return seeds;
     }
 
-    /** The configured seeds. */
+    /** Returns the component that resolves the configured seeds to addresses. */
     Discovery discovery() {
         return discovery;
     }
 
-    /** An operator has changed the setting {@code seeds}. */
+    /** Applies a new value of the setting {@code seeds}. */
     public void changeSeeds(List<String> changed) {
         discovery.changeSeeds(changed);
         if (!discovery.looksUp()) {
@@ -110,7 +114,8 @@ public final class GroupSearch {
         if (inRound && nowNanos >= roundUntilNanos) {
             giveUpOnSilent();
         } else if (inRound && bootstrapDelayNanos > 0 && nowNanos >= nextProbeNanos && !seeds.roundOver()) {
-            // A silent address makes a round last longer than a restarted first seed listens.
+            // Dials the first seed again during the round. A silent address can make a round last longer than a
+            // restarted first seed waits before it bootstraps the group.
             nextProbeNanos = nowNanos + bootstrapDelayNanos / PROBES_PER_DELAY;
             firstSeed()
                     .map(first -> first.seenFrom(paths.main().transport))
@@ -165,8 +170,8 @@ public final class GroupSearch {
             } else if (seed.status == Status.OPEN) {
                 seed.id = Optional.of(id);
                 seed.update(Status.FOUND, id + " was found there");
-                // A group admits joiners only on the network path that it runs on. A node that was reached there is not
-                // asked over another path.
+                // A group admits joiners only on the network path that it runs on. So a node that was already reached
+                // on the main path is not also asked over another path.
                 boolean isAside = path != paths.main() && peers.isReachedOver(paths.main(), id);
                 if (!isAside) {
                     peers.keepUntil(id, path, address, nowNanos + 2 * timeoutNanos);
@@ -175,12 +180,15 @@ public final class GroupSearch {
         });
     }
 
-    /** No node was reached at an address. */
+    /** Records that the connection attempt to an address has failed. */
     public void connectFailed(TransportAddress address, ChannelHandler.ConnectFailure refusal, String why) {
         seeds.refused(address.seenFrom(paths.main().transport), refusal, why);
     }
 
-    /** The node that has to be asked now, for the first time or again; empty if there is none. */
+    /**
+     * Returns the seed to which a join request has to be sent now, for the first time or as a retry, or empty if there
+     * is none.
+     */
     public Optional<Seed> nextToAsk(long nowNanos) {
         if (!inRound) {
             return Optional.empty();
@@ -188,7 +196,8 @@ public final class GroupSearch {
         if (asked.isPresent() && asked.get().status == Status.FOUND) {
             return due(asked.get(), nowNanos);
         }
-        // A silent seed can get further turns. They come last, and don't extend the round.
+        // A seed that did not answer can be asked again in the same round. Such repeated turns come last, and don't
+        // extend the round.
         return seeds.all().stream()
                 .filter(seed -> seed.status == Status.FOUND && isLinked(seed))
                 .min(Comparator.comparing(askedInRound::contains))
@@ -209,15 +218,19 @@ public final class GroupSearch {
         if (nowNanos - askedSinceNanos >= timeoutNanos) {
             seed.update(Status.SILENT, seed.id.orElseThrow() + " was asked and did not answer");
         } else if (nowNanos >= askAgainNanos) {
-            // The other side has to link back before it can answer, and the request or the response may be lost.
-            // The interval doubles, because that node may only be busy with the requests of many others.
+            // Repeats the request, because the other node has to open a link back before it can answer, and the request
+            // or the response may be lost. The interval doubles, because that node may merely be busy with the requests
+            // of many other joiners.
             askAgainNanos = nowNanos + Math.max(retryNanos / 4, Math.min(2 * retryNanos, nowNanos - askedSinceNanos));
             return Optional.of(seed);
         }
         return Optional.empty();
     }
 
-    /** Leaves time for one more node after the current one, however many wait for their turn. */
+    /**
+     * Extends the round's deadline so that there is time to ask the current node and one more, regardless of how many
+     * nodes are waiting for their turn.
+     */
     private void extendRound(long nowNanos) {
         roundUntilNanos = nowNanos + 2 * timeoutNanos;
         for (Seed seed : seeds.all()) {
@@ -232,7 +245,10 @@ public final class GroupSearch {
         return peer != null && peer.isOutboundUp();
     }
 
-    /** The address at which a node was asked. Two addresses may lead to one node, over two transports. */
+    /**
+     * Returns the seed at which the given node was asked. The seed that is currently being asked is preferred, because
+     * two addresses on different transports may lead to the same node.
+     */
     public Optional<Seed> seedOf(MemberId id) {
         return asked.filter(one -> one.id.filter(id::equals).isPresent()).or(() -> seeds.of(id));
     }
@@ -247,13 +263,14 @@ public final class GroupSearch {
         return true;
     }
 
-    /** How many rounds have begun. */
+    /** Returns the number of rounds that have begun. */
     public int rounds() {
         return rounds;
     }
 
     /**
-     * Delays the next round: briefly at first, when all nodes of a group start together; longer while nobody answers.
+     * Schedules the next round after a pause. The pause is short at first, because all nodes of a group may be starting
+     * together, and grows while the group is not found.
      */
     public void pause(long nowNanos) {
         long pause =
@@ -261,7 +278,7 @@ public final class GroupSearch {
         nextRoundNanos = nowNanos + (bootstrapDelayNanos == 0 ? pause : Math.min(pause, bootstrapDelayNanos / 2));
     }
 
-    /** The next round begins as soon as possible. */
+    /** Makes the next round begin as soon as possible. */
     public void beginSoon(long nowNanos) {
         nextRoundNanos = Math.min(nextRoundNanos, nowNanos);
     }
@@ -272,16 +289,16 @@ public final class GroupSearch {
         nextRoundNanos = nowNanos + retryNanos;
     }
 
-    /** The transfer from this node made no progress: the next round skips it. */
+    /** Skips the given sponsor in the next round, because its state transfer made no progress. */
     public void skip(MemberId sponsor) {
         stalledSponsors.add(sponsor);
     }
 
-    // ---- a first seed that has forgotten the members
+    // ---- keeping a first seed that has forgotten the members from bootstrapping a second group
 
     /**
-     * At every tick of a member. Dials the first seed while no node is known there, so that a new process there does
-     * not bootstrap a second group.
+     * Dials the first seed periodically while no node is known at its address, so that a new process there learns of
+     * the group and does not bootstrap a second one. Called at every tick while this node is a member.
      */
     public void probeFirstSeed(long nowNanos) {
         if (bootstrapDelayNanos == 0 || seeds.isFirst()) {
@@ -300,17 +317,20 @@ public final class GroupSearch {
         }
     }
 
-    /** The seeds are written for the transport on which this member joined, and the group may have moved since. */
+    /**
+     * Returns true if the address is not one of this node's own. All of its addresses are compared, because the seeds
+     * refer to the transport on which this member joined, and the group may have changed its transport since.
+     */
     private boolean isElsewhere(TransportAddress address) {
         return !paths.own().contains(address.seenFrom(paths.main().transport));
     }
 
-    /** Whether this member is dialling the first seed, for which it needs frequent ticks. */
+    /** Returns true while this member is dialling the first seed, which requires frequent ticks. */
     public boolean isProbing() {
         return isProbing;
     }
 
-    /** This member has reached a node at an address. */
+    /** Records which node this member has reached at an address, if that address is the first seed. */
     public void probed(NetworkPath path, String address, MemberId id) {
         if (firstSeed().equals(Optional.of(path.address(address)))) {
             atFirstSeed = Optional.of(id);
@@ -323,26 +343,38 @@ public final class GroupSearch {
                 : discovery.addresses().stream().findFirst().map(paths::address);
     }
 
-    /** A member has contacted this node, which may be unable to reach it in turn. */
+    /**
+     * Records that a member has contacted this node. The group therefore exists, even if this node can't reach that
+     * member.
+     */
     public void contacted(MemberId member) {
         if (bootstrapDelayNanos > 0 && !discovery.looksUp() && contactedBy.size() < Seeds.LIMIT) {
             contactedBy.add(member.name());
         }
     }
 
-    /** Names of the members that have contacted this node. They count as former members. */
+    /**
+     * Returns the names of the members that have contacted this node. Like former members, they have to answer before
+     * this node may bootstrap the group.
+     */
     public Set<String> contactedBy() {
         return contactedBy;
     }
 
-    /** Whether members that this node does not know have had the time to contact it. */
+    /**
+     * Returns true if the bootstrap delay has passed, so that members which this node does not know have had enough
+     * time to contact it.
+     */
     public boolean isContactWaitOver(long nowNanos) {
         return nowNanos - firstRoundNanos >= bootstrapDelayNanos;
     }
 
     // ---- addresses
 
-    /** Adds the address of a node that may have the group's state, as this node or another one remembers. */
+    /**
+     * Adds the address of a node that may have the group's state, according to the records of this node or another
+     * node.
+     */
     public void addCandidate(String address) {
         seeds.addCandidate(normalize(address)).filter(made -> inRound).ifPresent(this::greet);
     }
@@ -352,7 +384,7 @@ public final class GroupSearch {
         seeds.learn(address).filter(made -> inRound).ifPresent(this::greet);
     }
 
-    /** Adds the addresses that the response names. */
+    /** Adds the addresses that a join response lists to the search. */
     public void learnFrom(JoinResponse response) {
         boolean isFromMember = !response.transport().isEmpty();
         if (!isFromMember && !discovery.looksUp()) {
@@ -363,9 +395,10 @@ public final class GroupSearch {
     }
 
     /**
-     * Another node that is not in the group asks this one. It may bootstrap the group when it has the answer. So this
-     * node has to ask it, too, before it bootstraps the group itself. Where seeds are looked up, nodes may know
-     * different ones. So this node passes the addresses of those that have asked on to those that ask later.
+     * Handles a join request from another node while neither node is in the group, and returns the addresses to put
+     * into the response. The requester may bootstrap the group once it has the response, so this node has to ask the
+     * requester too before it bootstraps the group itself. If seeds are looked up, nodes may know different addresses,
+     * so this node passes the addresses of earlier requesters on to later ones.
      */
     public List<String> onJoinRequest(Member asking) {
         List<String> others = discovery.looksUp()
@@ -383,7 +416,9 @@ public final class GroupSearch {
         return others;
     }
 
-    /** Addresses where the group may be, for other nodes and later incarnations. */
+    /**
+     * Returns the addresses where the group may be, to pass on to other nodes and to later incarnations of this node.
+     */
     public List<String> addresses() {
         return seeds.shareable().map(seed -> addressOf(seed).toString()).toList();
     }
@@ -399,7 +434,10 @@ public final class GroupSearch {
         seeds.configure(addresses, discovery.missing());
     }
 
-    /** An address as it is written here: without the name of the transport if that is the main one. */
+    /**
+     * Returns an address in the form that is used as a key in this class: without the name of its transport if that is
+     * the main transport.
+     */
     private String normalize(String address) {
         return paths.address(address).seenFrom(paths.main().transport);
     }

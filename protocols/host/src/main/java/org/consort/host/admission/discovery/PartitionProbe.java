@@ -15,8 +15,8 @@ import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.host.kernel.peers.Peers;
 
 /**
- * Dials the seeds and the lost members from time to time, so that a member meets the other side of a partition. Group's
- * thread.
+ * Periodically dials the seeds and the recently lost members, so that this member finds the other side of a network
+ * partition when the partition heals. Runs on the group's thread.
  */
 public final class PartitionProbe implements MembershipListener {
 
@@ -41,8 +41,8 @@ public final class PartitionProbe implements MembershipListener {
     }
 
     /**
-     * Members were removed from the view. Something between them and this member may have refused connections, so that
-     * they seem to be dead: looks for them for a while.
+     * Records the addresses of the members that the new view has lost, so that they are probed for a while. They may
+     * only seem to be dead, because something in the network has refused connections to them.
      */
     @Override
     public void viewInstalled(View view, View before, List<String> names) {
@@ -68,7 +68,7 @@ public final class PartitionProbe implements MembershipListener {
         Set<String> addresses = new LinkedHashSet<>(search.discovery().addresses());
         addresses.addAll(lost.keySet());
         if (isBlocked) {
-            // The member that this one needs may not be among the seeds.
+            // Probes all known addresses, because the member that the blocked group needs may not be among the seeds.
             addresses.addAll(search.allAddresses());
         }
         for (String seed : addresses) {
@@ -81,7 +81,7 @@ public final class PartitionProbe implements MembershipListener {
         }
     }
 
-    /** A seed answered. */
+    /** Handles a node that has answered a probe. If the node is unknown, keeps a link to it for a while. */
     public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
         search.probed(path, address, id);
         if (id.equals(context.self()) || peers.find(id) != null) {

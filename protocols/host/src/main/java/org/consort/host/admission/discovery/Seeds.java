@@ -22,54 +22,64 @@ import org.consort.host.base.wire.StateCopy;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 
 /**
- * What a node that looks for its group knows about each address: who is there, or why nobody is. That is the input of
- * the {@link RecoveryPolicy}. Group's thread.
+ * The table of addresses at which a node searches for its group. For each address, it records which node answered in
+ * the current round, or why none did. These results are the input of the {@link RecoveryPolicy}. Runs on the group's
+ * thread.
  */
 public final class Seeds {
 
     static final int LIMIT = 256;
 
-    /** What is known of an address in this round. */
+    /** The result for an address in the current round. */
     public enum Status {
-        /** Not answered yet. */
+        /** The address has not answered yet. */
         OPEN,
-        /** A node that takes part in the group, or wants to; to be asked. */
+        /**
+         * A node that is in the group, or wants to join it, was reached at the address. It has yet to answer a join
+         * request.
+         */
         FOUND,
-        /** A node that is not in the group either. */
+        /** The node at the address is not in the group either. */
         NOT_IN,
-        /** Nothing listens there. */
+        /** No process listens at the address. */
         NOBODY,
-        /** This node itself. */
+        /** The address belongs to this node itself. */
         SELF,
-        /** No answer: the group may be there. */
+        /** The address did not answer, so the group may be there. */
         SILENT,
-        /** A member that has refused for now. */
+        /** The node at the address has rejected the join request for now. */
         TURNED_AWAY
     }
 
-    /** One address. */
+    /** One address, and what is known about the node there. */
     public static final class Seed {
         final String address;
         Status status = Status.OPEN;
         public Optional<MemberId> id = Optional.empty();
         String why = "";
-        /** What an operator has to correct; empty if that is not known. */
+        /** Advice on what an operator has to correct, or empty if there is none. */
         String remedy = "";
-        /** Whether the node there has refused this one until an operator changes something. */
+        /** True if the node at this address rejects this node until an operator changes something. */
         boolean isRefusing;
 
         int missed;
-        /** The beginning of the first round in a row without any answer. A denial is an answer. */
+        /**
+         * The start of the first of the consecutive rounds in which this address did not answer. Denied access counts
+         * as an answer.
+         */
         long silentSinceNanos;
-        /** Names of the nodes that may have the group's state, as the node there says. */
+        /** The names of the nodes that may have the group's state, as reported by the node at this address. */
         public List<String> others = List.of();
-        /** Whether this node has ever reached itself at this address, however the address is written. */
+        /** True if this node has ever reached itself at this address, regardless of how the address is spelled. */
         boolean isThisNode;
         /** See {@link org.consort.host.base.wire.JoinRequest#round}. */
         public long round;
-        /** What the node there has of the group's state. */
+        /** The copy of the group's state that the node at this address has reported. */
         public StateCopy copy = StateCopy.NONE;
-        /** Whether silence at this address is ignored: a member of the last view was there, and may have moved. */
+        /**
+         * True if lasting silence at this address is ignored, because the address is only where a member of the last
+         * view used to be, and that member may have moved.
+         */
         boolean mayHaveMoved;
 
         Seed(String address) {
@@ -88,7 +98,7 @@ public final class Seeds {
             isRefusing = false;
         }
 
-        /** The node there refuses this one until an operator changes something. */
+        /** Records that the node at this address rejects this node until an operator changes something. */
         public void refuse(String because) {
             update(Status.TURNED_AWAY, because);
             isRefusing = true;
@@ -97,7 +107,10 @@ public final class Seeds {
 
     private static final int ROUNDS_UNTIL_GONE = 5;
 
-    /** Rounds alone are no measure: without a route to an address, five rounds take a fraction of a second. */
+    /**
+     * How long a configured seed must be silent before it may be given up. Counting rounds is not enough: without a
+     * route to an address, five rounds take a fraction of a second.
+     */
     private static final long SILENCE_UNTIL_GIVEN_UP_NANOS = 8_000_000_000L;
 
     private final Map<String, Seed> all = new LinkedHashMap<>();
@@ -106,17 +119,20 @@ public final class Seeds {
     private final int quorum;
 
     /**
-     * Whether this node gives up nodes that stay silent. Under {@code last-survivor}, a member does that too. Where
-     * seeds are looked up, such nodes may never return.
+     * True if this node stops waiting for nodes that stay silent. That is so if the policy is {@code last-survivor},
+     * under which members do the same, and the seeds are looked up, so that silent nodes may never return.
      */
     private final boolean givesUpSilentNodes;
 
     private List<String> configured = List.of();
     private long roundBeganNanos;
 
-    /** Whether the last round may have missed the group. */
+    /**
+     * True if the last round may have missed the group, because an address was silent or a former member has not
+     * answered.
+     */
     private boolean hidden;
-    /** Whether another node was told in this round that this one does not bootstrap the group. */
+    /** True if this node has answered another node in this round that it will not bootstrap the group. */
     private boolean declined;
 
     private Map<String, String> missing = Map.of();
@@ -124,8 +140,9 @@ public final class Seeds {
     /**
      * @param own the addresses of this node
      * @param self this node's name
-     * @param quorum where seeds are looked up: how many nodes must have met before one bootstraps the group; else 0
-     * @param policy as configured at this node
+     * @param quorum if seeds are looked up, how many nodes must have found each other before one bootstraps the group;
+     *     otherwise 0
+     * @param policy the policy that is configured at this node
      */
     Seeds(Supplier<List<String>> own, String self, int quorum, View.Policy policy) {
         this.own = own;
@@ -134,14 +151,20 @@ public final class Seeds {
         this.quorum = quorum;
     }
 
-    /** The addresses to ask by configuration, and the sources that gave none, with the reason. */
+    /**
+     * Sets the addresses that the configured seeds resolve to, and the sources whose lookup failed, each with the
+     * reason.
+     */
     void configure(List<String> addresses, Map<String, String> sourcesMissing) {
         configured = addresses;
         missing = sourcesMissing;
         addresses.forEach(this::learn);
     }
 
-    /** Adds an address where the group may be, if it is new. */
+    /**
+     * Adds an address where the group may be. Returns the new seed, or empty if the address is already known or can't
+     * be added.
+     */
     Optional<Seed> learn(String address) {
         if (address.isEmpty() || all.containsKey(address)) {
             return Optional.empty();
@@ -161,14 +184,20 @@ public final class Seeds {
         return Optional.of(made);
     }
 
-    /** Adds an address where a member of the last view was, or a node that has asked this one. */
+    /**
+     * Adds the address of a member of the last view, or of a node that has sent this node a join request. Lasting
+     * silence at such an address does not prevent bootstrapping.
+     */
     Optional<Seed> addCandidate(String address) {
         Optional<Seed> made = learn(address);
         made.ifPresent(seed -> seed.mayHaveMoved = true);
         return made;
     }
 
-    /** No node was reached at this address in this round, but now the node there has asked this one. */
+    /**
+     * Reopens an address at which no node was reached in this round, because the node there has since sent a join
+     * request. Returns the seed if it was reopened.
+     */
     Optional<Seed> askAgain(String address) {
         return at(address)
                 .filter(seed -> seed.status == Status.NOBODY || seed.status == Status.SILENT)
@@ -178,7 +207,7 @@ public final class Seeds {
                 });
     }
 
-    /** The addresses that were not silent when last asked. */
+    /** Returns the addresses at which a node answered when they were last dialled. */
     Stream<Seed> responsive() {
         return all.values().stream().filter(seed -> seed.missed == 0);
     }
@@ -188,8 +217,9 @@ public final class Seeds {
     }
 
     /**
-     * The addresses to pass on to other nodes: those configured here, and those that were not silent when last asked.
-     * If nodes passed on any others, they would never forget the address of a node that is gone.
+     * Returns the addresses to pass on to other nodes: the configured ones, and those that answered when they were last
+     * dialled. If nodes also passed on other addresses, they would never forget the address of a node that no longer
+     * exists.
      */
     Stream<Seed> shareable() {
         return all.values().stream().filter(seed -> seed.missed == 0 || configured.contains(seed.address));
@@ -209,9 +239,8 @@ public final class Seeds {
     void newRound(long nowNanos) {
         roundBeganNanos = nowNanos;
         declined = false;
-        // Where seeds are looked up, addresses change: those of nodes that are gone must not block the bootstrapping of
-        // the
-        // group forever.
+        // If seeds are looked up, addresses change over time. The addresses of nodes that no longer exist are removed,
+        // so that they don't block bootstrapping forever.
         all.values()
                 .removeIf(seed ->
                         seed.isGone() && quorum > 0 && !seed.mayHaveMoved && !configured.contains(seed.address));
@@ -227,9 +256,10 @@ public final class Seeds {
         });
     }
 
-    /** No node was reached at an address. */
+    /** Records why the connection attempt to an address has failed. */
     void refused(String address, ConnectFailure refusal, String why) {
-        // An earlier dial may fail after a later one has succeeded.
+        // Ignores the failure if a node was already reached there, because an earlier attempt may fail after a later
+        // one has succeeded.
         at(address).filter(seed -> seed.id.isEmpty()).ifPresent(seed -> {
             switch (refusal) {
                 case NOBODY -> seed.update(Status.NOBODY, "nobody there");
@@ -258,7 +288,10 @@ public final class Seeds {
         };
     }
 
-    /** The first answer of this round that needs an operator, with its address; empty if there is none. */
+    /**
+     * Returns the first result of this round that requires action by an operator, with its address, or empty if there
+     * is none.
+     */
     public Optional<String> misconfiguration() {
         return all.values().stream()
                 .filter(seed -> seed.isRefusing || !seed.remedy.isEmpty())
@@ -266,18 +299,20 @@ public final class Seeds {
                 .map(seed -> seed.address + ": " + seed.why + (seed.remedy.isEmpty() ? "" : "; " + seed.remedy));
     }
 
-    /** True if every address has answered, or will not in this round. */
+    /** Returns true if every address has answered or has been given up for this round. */
     boolean roundOver() {
         return all.values().stream().noneMatch(seed -> seed.status == Status.OPEN || seed.status == Status.FOUND);
     }
 
     /**
-     * The copies that were found in this round, by the name of the node, or by its address if the name is not known.
+     * Returns the copies of the group's state that were found in this round, keyed by node name, or by address if the
+     * name is unknown.
      */
     public Map<String, StateCopy> copies() {
         Map<String, StateCopy> copies = new HashMap<>();
         for (Seed seed : all.values()) {
-            // A node that refuses this one may have the group, even if it has not said so.
+            // A node that has rejected the join request may be running the group, even if it has reported no copy. So
+            // it counts as having a log.
             StateCopy copy =
                     seed.status == Status.TURNED_AWAY ? new StateCopy(StateCopy.Kind.LOG, true, 0, 0, 0) : seed.copy;
             String name = seed.id
@@ -290,8 +325,9 @@ public final class Seeds {
     }
 
     /**
-     * Called at the end of a round. Returns these nodes and those that other nodes remember, unless they have answered,
-     * and adds to these doubts.
+     * Returns the nodes that may have the group's state but have not answered, and the reasons to doubt that the search
+     * was complete. The nodes are taken from {@code former} and from the answers of other nodes, and the doubts include
+     * {@code known}. Called at the end of a round.
      */
     public Unheard unheard(Set<String> former, Set<Doubt> known) {
         Set<String> names = new TreeSet<>(former);
@@ -317,7 +353,10 @@ public final class Seeds {
         return seed.status == Status.SILENT && !(seed.isGone() && mayGiveUp(seed));
     }
 
-    /** A listed seed with a remedy is never given up: a node runs there, perhaps with the group and another secret. */
+    /**
+     * Returns true if this node may stop waiting for a silent seed. A configured seed with a remedy is never given up,
+     * because a node does run there, perhaps in the group but with another secret.
+     */
     private boolean mayGiveUp(Seed seed) {
         if (givesUpSilentNodes && configured.contains(seed.address)) {
             return seed.remedy.isEmpty() && roundBeganNanos - seed.silentSinceNanos >= SILENCE_UNTIL_GIVEN_UP_NANOS;
@@ -325,7 +364,10 @@ public final class Seeds {
         return seed.mayHaveMoved || givesUpSilentNodes && seed.remedy.isEmpty();
     }
 
-    /** Whether this node may bootstrap the group if it does not exist. */
+    /**
+     * Returns true if this node is the one that may bootstrap the group if the group does not exist: the first seed or,
+     * if seeds are looked up, the node whose name sorts first.
+     */
     public boolean isFirst() {
         if (quorum > 0) {
             return others().stream().allMatch(name -> self.compareTo(name) < 0);
@@ -336,8 +378,8 @@ public final class Seeds {
     }
 
     /**
-     * Answers another node that asks whether this node would bootstrap the group. The other node relies on a "no" for a
-     * while, so this node then needs another round.
+     * Returns true if this node would bootstrap the group, for the response to another node's join request. The other
+     * node relies on a negative answer for a while, so this node then needs another round before it may bootstrap.
      */
     public boolean mayBootstrap() {
         boolean first = quorum == 0 && isFirst();
@@ -345,7 +387,7 @@ public final class Seeds {
         return first && !hidden;
     }
 
-    /** Names of the nodes that are not in the group either. */
+    /** Returns the names of the nodes that have answered that they are not in the group either. */
     public List<String> others() {
         return all.values().stream()
                 .filter(seed -> seed.status == Status.NOT_IN)
@@ -356,8 +398,8 @@ public final class Seeds {
     }
 
     /**
-     * Why the group was not found yet, for the operator: the answers, what to correct if that is known, and the given
-     * reason.
+     * Explains to the operator why the group was not found yet. The text has the result for each address, what to
+     * correct if that is known, and the given reason.
      */
     public String explain(String why) {
         String answers = Stream.concat(
@@ -377,8 +419,9 @@ public final class Seeds {
     }
 
     /**
-     * Advice for a node that waits for silent seeds. It never names {@code bootstrap=always}: the other nodes may only
-     * be slow to start, and an operator who followed that advice at each of them would bootstrap several groups.
+     * Returns advice for the operator of a node that is waiting for silent seeds. It never suggests
+     * {@code bootstrap=always}: the other nodes may only be slow to start, and an operator who followed that advice at
+     * each of them would bootstrap several groups.
      */
     public String lostStateAdvice() {
         return silentAddressAdvice()
@@ -401,7 +444,9 @@ public final class Seeds {
                                 + " in Kubernetes, delete its pod with --force"));
     }
 
-    /** Says which node bootstraps the group, if this one is not {@linkplain #isFirst the first}. */
+    /**
+     * Explains to the operator which node bootstraps the group, if this node is not {@linkplain #isFirst the first}.
+     */
     public String bootstrapNode() {
         if (quorum > 0) {
             return "the node whose name sorts first bootstraps the group, once every address has answered"

@@ -19,9 +19,9 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * The rules by which a member admits a joiner. {@link #refusal} says whether a node may join at all, and {@link #delay}
- * whether it may do so now. The joiner shows the reason to its operator, and asks again. The rules do not apply to a
- * node that bootstraps the group. Group's thread.
+ * The rules by which a member decides on a join request. {@link #refusal} checks whether a node may join at all, and
+ * {@link #delay} whether it may join now. The joiner shows the reason to its operator and repeats its request. The
+ * rules do not apply to a node that bootstraps the group. Runs on the group's thread.
  */
 public final class AdmissionPolicy implements MembershipListener {
 
@@ -39,7 +39,7 @@ public final class AdmissionPolicy implements MembershipListener {
         this.backoff = context.settings().rejoinBackoff();
     }
 
-    /** Why this node may not join until an operator changes something; empty if it may. */
+    /** Returns the reason why the joiner may not join until an operator changes something, or empty if it may join. */
     Optional<String> refusal(JoinRequest request, View view) {
         Optional<String> lacking =
                 otherLog(request).or(() -> moduleMismatch(request.protocols(), request.abstractions()));
@@ -56,16 +56,19 @@ public final class AdmissionPolicy implements MembershipListener {
         return refusedByGroup(request.joiner(), view);
     }
 
-    /** Which module a node that restarts from its log has to install. */
+    /**
+     * Returns the reason why a node that restarts from its log may not join, which is a missing or incompatible module,
+     * or empty if it may join.
+     */
     public Optional<String> refusal(LogAnnouncement node) {
         return moduleMismatch(node.protocols(), node.abstractions());
     }
 
-    /** Why a node that may join has to wait; empty if it need not. */
+    /** Returns the reason why an acceptable joiner has to wait, or empty if it may join now. */
     Optional<String> delay(MemberId id, long nowNanos) {
         long wait = backoff.waitNanos(id.name(), nowNanos);
         if (wait > 0) {
-            // In whole seconds, since the joiner logs each change of the reason.
+            // The time is given in whole seconds, because the joiner logs every change of the message.
             return Optional.of("'" + id.name() + "' joined and left too often; it may join again in "
                     + (wait / 1_000_000_000 + 1) + " s");
         }
@@ -77,13 +80,14 @@ public final class AdmissionPolicy implements MembershipListener {
             return blockage;
         }
         if (state.isEpochEnding()) {
-            // Between the entry that decided the change and the next epoch, the current state belongs to neither epoch.
+            // The joiner has to wait, because between the entry that decided the change and the next epoch, the current
+            // state belongs to neither epoch.
             return Optional.of("the group's stack is changing");
         }
         return state.missingModel();
     }
 
-    /** Why the group is blocked; empty if it is not. */
+    /** Returns the reason why the group is blocked, or empty if it is not blocked. */
     Optional<String> blockage() {
         return state.stalled().isEmpty()
                 ? Optional.empty()
@@ -99,13 +103,19 @@ public final class AdmissionPolicy implements MembershipListener {
         view.members().forEach(member -> backoff.recordReturn(member.name(), context.now()));
     }
 
-    /** Why the joiner's log on disk belongs to another group; empty if it does not. */
+    /**
+     * Returns the reason for rejecting a joiner whose log on disk belongs to another group, or empty if that is not the
+     * case.
+     */
     Optional<String> otherLog(JoinRequest request) {
         return RecoveryPolicy.decide(request.copy(), context.self().name(), state.describe())
                 .refusal();
     }
 
-    /** What the joiner needs, but does not have, or has only in a version that the group does not understand. */
+    /**
+     * Describes a protocol or model that the joiner lacks, or has only in a version that is incompatible with the
+     * group. Returns empty if there is none.
+     */
     private Optional<String> moduleMismatch(List<String> protocols, List<String> abstractions) {
         ProtocolFactory protocol = state.stack().factory();
         Optional<ModuleVersion> joiners = ModuleVersion.find(protocol.type(), protocols);
@@ -130,7 +140,8 @@ public final class AdmissionPolicy implements MembershipListener {
     }
 
     /**
-     * Why the group can't work with the joiner in the view; empty if it can. The answer may change during a transfer.
+     * Returns the reason why the group could not run with the joiner in its view, or empty if it could. The result may
+     * change during a state transfer.
      */
     Optional<String> refusedByGroup(Member joiner, View view) {
         Optional<String> tooSmall = context.memory().refusal(joiner);

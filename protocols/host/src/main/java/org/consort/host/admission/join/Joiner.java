@@ -54,20 +54,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings this node into its group. The steps follow each other in this file:
+ * Performs the joining node's side of a join, from the search for the group to the node's first view. The steps appear
+ * in this order in this file:
  *
  * <ol>
  *   <li><b>Search.</b> {@link GroupSearch} dials the seeds, and this node sends a join request to each node that it
- *       meets.
- *   <li><b>Answer.</b> A member accepts the node and becomes its {@link Sponsor}, or says why not.
- *       {@link AdmissionPolicy} has the rules.
+ *       reaches.
+ *   <li><b>Answer.</b> A member accepts the node and becomes its {@link Sponsor}, or responds with the reason why it
+ *       does not. {@link AdmissionPolicy} has the rules.
  *   <li><b>Transfer.</b> {@link StateReceiver} receives a snapshot, and then the entries that were ordered since.
- *   <li><b>Ready.</b> The node has caught up and has links with all members. Its sponsor has the protocol admit it.
+ *   <li><b>Ready.</b> The node has caught up and has links with all members. Its sponsor asks the protocol to admit it.
  *   <li><b>View.</b> The node applies the view that contains it, and starts its protocol.
  * </ol>
  *
  * <p>If a round of the search finds no member, the {@link RecoveryPolicy} may let the node bootstrap the group, or
- * continue it with {@link RetainedStateRestart}. If a step fails, the search begins again. Group's thread.
+ * continue the group with {@link RetainedStateRestart}. If a step fails, the search begins again. Runs on the group's
+ * thread.
  */
 public final class Joiner {
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
@@ -114,7 +116,9 @@ public final class Joiner {
 
     // ---- 1. search
 
-    /** Called at every tick while this node looks for the group, and when a link comes up. */
+    /**
+     * Advances the search for the group. Called at every tick while this node is searching, and when a link comes up.
+     */
     public void search(long nowNanos) {
         if (!crashReports.isReading() && !models.isRestoring()) {
             if (recovery.hasLog()) {
@@ -126,25 +130,26 @@ public final class Joiner {
         }
     }
 
-    /** A node was reached at an address. */
+    /** Records that a node was reached at an address, and sends the next join request if one is due. */
     public void greeted(NetworkPath path, String address, MemberId id, long nowNanos) {
         search.greeted(path, address, id, nowNanos);
         askNext(nowNanos);
     }
 
-    /** No node was reached at an address. */
+    /** Records that the connection attempt to an address has failed, which may end the current round. */
     public void connectFailed(
             TransportAddress address, ChannelHandler.ConnectFailure refusal, String why, long nowNanos) {
         search.connectFailed(address, refusal, why);
         endRound(nowNanos);
     }
 
-    /** A heartbeat has arrived from a node at this address, which is empty if it is unknown. */
+    /** Handles a heartbeat that arrives while this node is joining. The sender's address is empty if it is unknown. */
     public void onHeartbeat(MemberId from, NetworkPath path, String address, Heartbeat heartbeat, long nowNanos) {
         receiverFrom(from).ifPresent(coming -> coming.onHeartbeat(nowNanos));
         if (heartbeat.copy().isMember() && !address.isEmpty()) {
             search.contacted(from);
-            // Members contact the group's seeds. So this node can find a group that contains none of its own seeds.
+            // Members dial the group's seeds. Learning the sender's address lets this node find a group in which none
+            // of this node's own seeds is a member.
             search.learn(path.address(address).seenFrom(state.mainPath().transport));
         }
     }
@@ -171,8 +176,8 @@ public final class Joiner {
     }
 
     /**
-     * The log that this node may still begin. Once the node has been on another timeline, for example after a force,
-     * its vote must not revive the old timeline.
+     * Returns the durable log that this node has agreed to create and may still create. Once the node has been on
+     * another timeline, for example after a force, there is none, because its vote must not revive the old timeline.
      */
     private FirstLog firstLog() {
         FirstLog agreed = recovery.firstLog();
@@ -181,7 +186,7 @@ public final class Joiner {
 
     // ---- 2. answer
 
-    /** A node answered while this one looks for the group. */
+    /** Handles the response to a join request of this node. */
     public void answered(MemberId from, JoinResponse response, long nowNanos) {
         Optional<Seed> seed = search.seedOf(from);
         if (models.isRestoring() || seed.isEmpty()) {
@@ -220,7 +225,7 @@ public final class Joiner {
             backup.refuseToJoin(by);
         } else {
             if (recovery.hasLog()) {
-                // The group has changed to a stack in memory.
+                // This node has a log on disk, but the group has since changed to an in-memory stack.
                 recovery.beginTransfer();
             } else {
                 context.enter(Phase.RECEIVING);
@@ -232,8 +237,8 @@ public final class Joiner {
     }
 
     /**
-     * Asks the group again over the transport that it runs on: with another incarnation of this node, if this one is on
-     * another transport.
+     * Handles the response that the group runs on a specific transport. If this node is on a different transport, it
+     * repeats the join over the group's transport with a new incarnation.
      */
     private void redirected(Seed seed, JoinResponse response) {
         seed.update(Status.TURNED_AWAY, response.why());
@@ -251,7 +256,7 @@ public final class Joiner {
 
     // ---- 3. transfer
 
-    /** This node's log is too old: fetches another node's state. */
+    /** Requests the state of the given node, because this node's log is too old to catch up entry by entry. */
     public void catchUp(MemberId from, long nowNanos) {
         if (peers.send(from, FrameKind.CATCH_UP, new ByteWriter(), nowNanos)) {
             recovery.beginTransfer();
@@ -260,7 +265,10 @@ public final class Joiner {
         }
     }
 
-    /** This node is a voter that has ended before it had a log, and the group can't admit it without its vote. */
+    /**
+     * Starts receiving the snapshot from which this node creates its first log. This happens if this node is a voter
+     * that stopped before it had a log, and the group can't admit it without its vote.
+     */
     private void beginFirstLog(MemberId from, JoinResponse response) {
         if (!firstLog().covers(response.copy())) {
             throw new MalformedException("a snapshot for a log that this node has not agreed to begin");
@@ -281,7 +289,7 @@ public final class Joiner {
         recovery.caughtUp(checkpoint);
     }
 
-    /** The transfer of the group's state to this node, if a sponsor was found. */
+    /** Returns the running state transfer to this node, or empty if no sponsor was found yet. */
     public Optional<StateReceiver> receiver() {
         return Optional.ofNullable(receiver);
     }
@@ -291,20 +299,24 @@ public final class Joiner {
         return receiver().filter(coming -> coming.sponsor.equals(sponsor));
     }
 
-    /** The models are restored from the snapshot: takes over the rest of it. Returns the reason if this node can't. */
+    /**
+     * Adopts the host's part of a snapshot, after the models have been restored from that snapshot. Returns the reason
+     * if this node can't adopt it.
+     */
     Optional<String> adopt(GroupSnapshot.Head head) {
         return state.adopt(head).or(recovery::refusal).or(state::otherTransport);
     }
 
     /**
-     * Hands the rest of this node's own state over to the new state machines. Returns the reason if that is not
-     * possible.
+     * Hands the remaining parts of this node's retained state over to the new state machines, for an incremental
+     * transfer. Returns the reason if that is not possible.
      *
-     * @param restored how many models were restored from it already
+     * @param restored how many models have already been restored from the retained state
      */
     Optional<String> resume(LocalSnapshot own, int restored) {
         GroupSnapshot.Head head = own.head();
-        // Once a part is handed over, only the state machines have it. So nothing may keep them from starting.
+        // Once a part of the state is handed over, only the state machines have it. So the handover must not begin if
+        // this node can't run the stack, which would keep them from starting.
         if (state.stackOf(head.stack()).isEmpty()) {
             retained.requireFullTransfer();
         }
@@ -316,7 +328,7 @@ public final class Joiner {
         return adopt(head);
     }
 
-    /** Whether another thread is restoring the models. */
+    /** Returns true while another thread is restoring the models. */
     public boolean isRestoring() {
         return models.isRestoring() || receiver != null && receiver.isRestoring();
     }
@@ -324,8 +336,8 @@ public final class Joiner {
     // ---- 4. ready
 
     /**
-     * This node has caught up. Returns true if it may ask to be admitted: the members would learn of its crash from now
-     * on.
+     * Prepares the admission once this node has caught up. Returns true if the node may ask to be admitted, which
+     * requires that the members would receive a report if it crashed from now on.
      */
     boolean prepareAdmission() {
         String protocol = state.namedStack().protocol();
@@ -345,9 +357,9 @@ public final class Joiner {
     // ---- 5. view
 
     /**
-     * The log has reached the view with this node in it.
+     * Completes the join. Called when the transferred log has reached the view that contains this node.
      *
-     * @param early frames of the protocol that arrived before the view
+     * @param early protocol frames that arrived before the view
      */
     void admitted(View view, EarlyFrames early) {
         membership.join(view, early);
@@ -374,7 +386,10 @@ public final class Joiner {
         }
     }
 
-    /** Who may have the state, by what this node and the others remember. */
+    /**
+     * Returns the nodes that may have the group's state but have not answered, according to the records of this node
+     * and of the nodes that did answer.
+     */
     private Unheard unheard(long nowNanos) {
         Set<String> former = retained.mayHaveState();
         former.addAll(search.contactedBy());
@@ -418,7 +433,10 @@ public final class Joiner {
         return RecoveryPolicy.decide(context.self().name(), retained.describe(), copies, unheard, force);
     }
 
-    /** A node without its protocol can still ask the group, which may have another protocol by now. */
+    /**
+     * Returns true if the configured protocol is installed. A node without that protocol can still ask to join, because
+     * the group may have changed to another protocol.
+     */
     private boolean hasProtocol() {
         return !(state.stack().factory() instanceof ProtocolStandIn);
     }
@@ -451,14 +469,15 @@ public final class Joiner {
     }
 
     /**
-     * An operator knows that nobody else has newer state. Returns false if this node has retained none, or is joining.
+     * Requests that the group continue from this node's retained state, because an operator asserts that no node has
+     * newer state. Returns false if this node has retained no state, or is receiving the group's state.
      */
     public boolean forceRetained(
             ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         return receiver == null && retainedRestart.forceRetained(wanted, how, outcome);
     }
 
-    /** The answer to another node that asks to join while this one is not a member either. */
+    /** Returns the response to another node's join request while this node is not a member either. */
     JoinResponse notInGroup(JoinRequest request) {
         List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
@@ -484,22 +503,27 @@ public final class Joiner {
 
     // ---- if a step fails
 
-    /** The transfer from this sponsor makes no progress. The next round tries the other members. */
+    /**
+     * Restarts the join because the transfer from the given sponsor makes no progress. The next round tries the other
+     * members.
+     */
     void stalled(MemberId sponsor, boolean mayBeInView) {
         stalls++;
         search.skip(sponsor);
         restart("the state transfer from " + sponsor + " made no progress", mayBeInView);
     }
 
-    /** How many transfers were restarted because they made no progress. */
+    /** Returns the number of transfers that were restarted because they made no progress. */
     int stalls() {
         return stalls;
     }
 
     /**
-     * Joining failed with this sponsor. The next round finds another one, or the same one again.
+     * Restarts the search after joining through the current sponsor has failed. The next round finds another sponsor,
+     * or the same one again.
      *
-     * @param mayBeInView whether this incarnation has asked to be admitted. The node then needs a new one
+     * @param mayBeInView whether this incarnation has already asked to be admitted. The node then needs a new
+     *     incarnation
      */
     void restart(String why, boolean mayBeInView) {
         LOG.info("group={} member={} join=restarts why=\"{}\"", context.name(), context.self(), why);
@@ -517,7 +541,8 @@ public final class Joiner {
             } else if (coming.hasState()
                     && state.view().size() <= 2
                     && state.stack().isInMemory()) {
-                // This node may have the only remaining copy of the state.
+                // The received state is retained, because in such a small group this node may have the only remaining
+                // copy.
                 retained.retain(state, state.view().timeline());
             }
         }

@@ -23,9 +23,10 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.Block;
 
 /**
- * Decides how much of the {@link RecentLog} this member keeps, and which joiners may continue from it. It keeps the
- * entries that another member, or one that was removed recently, is not known to have applied. In a durable group, the
- * protocol keeps them. See {@code docs/internals/adr/0047-incremental-rejoin.md}. Group's thread.
+ * Decides how much of the {@link RecentLog} this member keeps, and which joiners may rejoin by an incremental transfer
+ * from it. It keeps the entries that another member, or a recently removed member, is not known to have applied. In a
+ * durable group, the protocol keeps these entries instead. See {@code docs/internals/adr/0047-incremental-rejoin.md}.
+ * Runs on the group's thread.
  */
 public final class LogRetention implements MembershipListener {
 
@@ -35,20 +36,23 @@ public final class LogRetention implements MembershipListener {
     private static final int ABSENT_LIMIT = 64;
     private static final long REPORT_BYTES = 1L << 22;
 
-    /** What is known about another node. */
+    /** The progress of another member, or of a recently removed member, for which entries are kept. */
     private static final class Replica {
-        /** It has applied the log at least up to here. */
+        /** The index up to which the node is known to have applied the log. */
         long index;
 
-        /** The index of the view that removed it; 0 while it is a member. */
+        /** The log index of the view that removed the node, or 0 while the node is a member. */
         long removedIndex;
 
         long removedNanos;
 
-        /** Whether it had reported that it retains its state when it was removed. */
+        /** True if, at the time of its removal, the node had reported that it retains its state. */
         boolean retains;
 
-        /** Until when its next incarnation may still ask for the entries, although its own end is known. */
+        /**
+         * The time until which the node's next incarnation may still request the entries, even if the previous
+         * incarnation is known to have ended.
+         */
         long expectedUntilNanos = Long.MIN_VALUE;
 
         boolean isEjected;
@@ -65,7 +69,7 @@ public final class LogRetention implements MembershipListener {
     private final BurstDetector bursts;
     private final Map<String, Replica> replicas = new HashMap<>();
 
-    /** When joiners were first told to ask another member. */
+    /** For each joiner, the time at which it was first referred to another member. */
     private final Map<MemberId, Long> referred = new HashMap<>();
 
     private volatile long heldBytes;
@@ -82,18 +86,22 @@ public final class LogRetention implements MembershipListener {
                 new BurstDetector(limitBytes(), context.settings().timing().suspicionNanos(), context.now());
     }
 
-    // ---- what is kept
+    // ---- which entries are kept
 
     private long limitBytes() {
         return context.settings().bounds().recentLog().bytes(context.memory());
     }
 
-    /** An atomic block was applied here. */
+    /**
+     * Appends an atomic block that this member has applied to the recent log. During a write burst, empties the recent
+     * log instead.
+     */
     public void delivered(Block block) {
         if (replicas.isEmpty()) {
             return;
         }
-        // A burst that began before a member was removed may still end in time for it.
+        // Entries are kept despite a burst while a removed member may rejoin, because a burst that began before the
+        // removal may still end in time.
         boolean isAnyAbsent = replicas.size() >= state.view().size();
         if (bursts.overflows(block.length(), context.now()) && !isAnyAbsent) {
             restart();
@@ -123,7 +131,10 @@ public final class LogRetention implements MembershipListener {
         addMembers(view);
     }
 
-    /** A state from an earlier epoch would have to follow the change of the stack without having voted for it. */
+    /**
+     * Empties the recent log, because an incremental transfer can't cross epochs: a joiner with state from an earlier
+     * epoch would have to follow a stack change without having voted for it.
+     */
     @Override
     public void epochBegan(View view, Cause cause) {
         epochIndex = state.lastIndex();
@@ -139,7 +150,7 @@ public final class LogRetention implements MembershipListener {
     private void addMembers(View view) {
         for (Member member : view.members()) {
             if (!member.id().equals(context.self()) && !state.isDurable()) {
-                // A node that has rejoined may not have applied this view yet, so it keeps its index.
+                // A node that has rejoined may not have applied this view yet, so its previously known index is kept.
                 Replica replica = replicas.computeIfAbsent(member.name(), name -> new Replica(view.index()));
                 replica.isEjected &= replica.removedIndex == 0;
                 replica.removedIndex = 0;
@@ -158,7 +169,10 @@ public final class LogRetention implements MembershipListener {
         }
     }
 
-    /** A model has ejected a member: its state must be replaced, even if the member itself has not noticed. */
+    /**
+     * Records that a model has ejected a member. That member needs a full state transfer, even if it has not noticed
+     * the ejection itself.
+     */
     void ejected(MemberId member) {
         Replica replica = replicas.get(member.name());
         if (replica != null) {
@@ -166,7 +180,7 @@ public final class LogRetention implements MembershipListener {
         }
     }
 
-    /** A heartbeat has arrived. */
+    /** Records how far the sender of a heartbeat has applied the log. */
     public void onHeartbeat(MemberId from, Heartbeat heartbeat) {
         Replica replica = replicas.get(from.name());
         if (replica != null && heartbeat.receiverIsMember() && state.view().contains(from)) {
@@ -174,7 +188,7 @@ public final class LogRetention implements MembershipListener {
         }
     }
 
-    /** At every tick. */
+    /** Discards the entries that no member or returning node needs any more. Called at every tick. */
     public void tick(long nowNanos) {
         replicas.entrySet().removeIf(each -> isGivenUp(each.getKey(), each.getValue(), nowNanos));
         long applied = Long.MAX_VALUE;
@@ -189,7 +203,8 @@ public final class LogRetention implements MembershipListener {
         if (replica.removedIndex == 0) {
             return false;
         }
-        // A node that rejoins reports the end of its previous incarnation before it asks for the entries.
+        // Keeps the entries for a grace period after the node stops counting as missing, because a rejoining node
+        // reports the end of its previous incarnation before it requests the entries.
         if (state.missing().names().contains(name)) {
             replica.expectedUntilNanos = nowNanos + context.settings().timing().suspicionNanos();
         }
@@ -203,7 +218,8 @@ public final class LogRetention implements MembershipListener {
     }
 
     /**
-     * True each time that this member has applied so much that it should report its progress before the next heartbeat.
+     * Returns true, and resets the count, if this member has applied so many bytes that it should report its progress
+     * before the next regular heartbeat.
      */
     public boolean takeReportDue() {
         boolean isDue = unreportedBytes >= REPORT_BYTES;
@@ -213,7 +229,7 @@ public final class LogRetention implements MembershipListener {
         return isDue;
     }
 
-    /** The memory that the recent log used at the last tick, in bytes. Any thread. */
+    /** Returns the memory that the recent log used at the last tick, in bytes. May be called from any thread. */
     public long heldBytes() {
         return heldBytes;
     }
@@ -223,15 +239,19 @@ public final class LogRetention implements MembershipListener {
         log.restart(0, 0);
     }
 
-    // ---- who may continue from it
+    // ---- which joiners get an incremental transfer
 
-    /** Why a joiner at this position needs the whole state; empty if the entries after the position are enough. */
+    /**
+     * Returns the reason why a joiner at the given log position needs a full state transfer, or empty if the entries
+     * after that position are enough.
+     */
     Optional<String> refusal(String name, LogPosition position) {
         Replica replica = replicas.get(name);
         if (!position.exists()) {
             return Optional.of("it has no state to continue from");
         }
-        // At the first index of an epoch, a node may have applied the decision, but failed to adopt the new stack.
+        // The first index of an epoch is excluded too, because a node there may have applied the decision, but failed
+        // to adopt the new stack.
         if (position.epoch() != state.epoch() || position.index() <= epochIndex) {
             return Optional.of(
                     "its state is from epoch " + position.epoch() + ", and the group has changed its stack since");
@@ -247,8 +267,9 @@ public final class LogRetention implements MembershipListener {
     }
 
     /**
-     * Why a joiner should ask another member first; empty if it need not. This member has joined after the joiner's
-     * position, and an older one may have the missing entries. A joiner that keeps asking is served.
+     * Returns the reason why a joiner should ask another member first, or empty if it need not. A joiner is referred if
+     * this member joined after the joiner's log position, so that only an older member may have the missing entries. A
+     * joiner that keeps asking is served anyway.
      */
     Optional<String> referral(JoinRequest request, long nowNanos) {
         LogPosition position = request.position();
@@ -269,7 +290,7 @@ public final class LogRetention implements MembershipListener {
                 : Optional.empty();
     }
 
-    /** The records after a position for which there is no {@link #refusal}. */
+    /** Returns the records of the recent log after the given position, which {@link #refusal} must have accepted. */
     List<ByteBuffer> after(LogPosition position) {
         return log.after(position.index(), position.digest());
     }

@@ -25,17 +25,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Continues the group with the state that this node has retained: if no node is in the group and none has retained
- * more, or if an operator forces it. See {@code docs/internals/adr/0041-retained-state.md}. Group's thread.
+ * Restarts an in-memory group from the state that this node has retained. That happens if no node is in the group and
+ * no node has retained newer state, or if an operator forces it. See {@code docs/internals/adr/0041-retained-state.md}.
+ * Runs on the group's thread.
  */
 final class RetainedStateRestart {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedStateRestart.class);
 
     /**
-     * An operator wants this node to continue with the state that it has retained.
+     * An operator's request that this node continue the group with its retained state.
      *
-     * @param round after which it is decided, so that each node in reach has been asked since
+     * @param round the search round after which the request is decided, so that every reachable node has been asked
+     *     since the request was made
      */
     private record ForceRequest(
             ProtocolStack stack, Force how, int round, CompletableFuture<Outcome<StackChangeResult>> outcome) {}
@@ -67,7 +69,10 @@ final class RetainedStateRestart {
         this.redirect = redirect;
     }
 
-    /** No other node is in the group, and none has retained more of its state. */
+    /**
+     * Starts restoring the retained state, in order to continue the group with it. Called when no other node is in the
+     * group and no node has retained newer state.
+     */
     void restore() {
         if (forced.isEmpty()
                 && hasProtocolFailed()
@@ -102,8 +107,9 @@ final class RetainedStateRestart {
     }
 
     /**
-     * The stack with another protocol that is to continue: the operator's choice, or else the one before a protocol
-     * that has failed.
+     * Returns the stack to continue with instead of the retained state's protocol: the stack that the operator has
+     * forced or, if the protocol has failed, the stack that ran before it. Returns empty if the protocol is not
+     * replaced.
      */
     private Optional<ProtocolStack> replacement() {
         String protocol = retained.protocol();
@@ -147,7 +153,7 @@ final class RetainedStateRestart {
         }
         Set<String> others = new TreeSet<>(retained.others());
         if (forced.filter(request -> request.how() == Force.IF_BLOCKED).isPresent()) {
-            // Those that have answered have no newer state.
+            // The nodes that have answered have no newer state, so they are not reported as left out.
             others.removeAll(search.seeds().others());
         }
         String transport = head.stack().transport();
@@ -170,7 +176,8 @@ final class RetainedStateRestart {
         long timeline = state.newTimeline(forced.isEmpty());
         if (applyTail(timeline)) {
             long last = state.lastIndex();
-            // If the protocol fails to start, the request has had an effect, and must not be refused.
+            // Takes the request first. Even if the protocol fails to start, the request has had an effect and must not
+            // be reported as refused.
             Optional<ForceRequest> granted = forced;
             forced = Optional.empty();
             retained.discard();
@@ -185,8 +192,9 @@ final class RetainedStateRestart {
     }
 
     /**
-     * A protocol that has failed may have left a broken tail. That ends this member, but must not cost the state before
-     * the tail.
+     * Applies the entries that the protocol held but had not delivered, and returns false if this member has ended. A
+     * failed protocol may have left corrupt entries. They end this member, but the retained state that precedes them
+     * must not be lost.
      */
     private boolean applyTail(long timeline) {
         try {
@@ -199,7 +207,10 @@ final class RetainedStateRestart {
         return context.isJoining();
     }
 
-    /** A sentence for the operator of a node that waits for others, and has the best copy in reach. */
+    /**
+     * Returns advice on forcing the group, for the operator of a node that is waiting for other nodes and has the
+     * newest reachable copy of the state.
+     */
     String adviceToForce() {
         return ". " + ForceAdvice.BRING_BACK + ". This node has retained the group's state up to entry "
                 + retained.index()
@@ -208,7 +219,10 @@ final class RetainedStateRestart {
                 + " " + (hasProtocolFailed() ? "PROTOCOL" : state.namedStack().protocol()) + " --force\"";
     }
 
-    /** An operator knows that nobody else has newer state. Returns false if this node has retained none. */
+    /**
+     * Registers an operator's request to continue with the retained state, which asserts that no node has newer state.
+     * Returns false if this node has retained no state, or is already restoring it.
+     */
     boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         if (retained.index() == 0 || models.isRestoring()) {
             return false;
@@ -219,12 +233,15 @@ final class RetainedStateRestart {
         return true;
     }
 
-    /** The operator's request, if all nodes in reach have been asked since it was made. */
+    /**
+     * Returns the mode of the operator's pending force request, once all reachable nodes have been asked since the
+     * request was made.
+     */
     Optional<Force> dueForce() {
         return forced.filter(request -> search.rounds() >= request.round()).map(ForceRequest::how);
     }
 
-    /** Refuses the operator's request, if there is one. */
+    /** Refuses the operator's pending force request, if there is one. */
     void refuseForce(String why) {
         forced.ifPresent(request -> settle(request, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, why)));
         forced = Optional.empty();

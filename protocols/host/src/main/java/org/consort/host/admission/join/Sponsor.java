@@ -40,8 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member's side of a join: it answers requests by the {@link AdmissionPolicy}, sends joiners the state, and has the
- * protocol admit them when they are ready. {@link Joiner} lists the steps. Group's thread.
+ * Performs a member's side of a join. It answers join requests according to the {@link AdmissionPolicy}, sends the
+ * group's state to joiners, and asks the protocol to admit them when they have caught up. {@link Joiner} lists the
+ * steps. Runs on the group's thread.
  */
 public final class Sponsor implements MembershipListener {
 
@@ -64,12 +65,12 @@ public final class Sponsor implements MembershipListener {
     private final long silenceLimitNanos;
     private final Map<MemberId, StateSender> transfers = new LinkedHashMap<>();
     private final Conditions.Source failing;
-    /** When the next joiner may try it again. */
+    /** The time until which joiners have to wait after this member has failed to write the group's state. */
     private long failureEndNanos;
 
     private final Map<MemberId, JoinRequest> unanswered = new HashMap<>();
 
-    /** How often joiners have fallen too far behind, by name. */
+    /** For each joiner's name, how often its transfer broke because it fell too far behind. */
     private final Map<String, Integer> restarts = new HashMap<>();
 
     public Sponsor(
@@ -96,7 +97,7 @@ public final class Sponsor implements MembershipListener {
         this.silenceLimitNanos = 3 * timing.suspicionNanos();
     }
 
-    /** The link to a node is up. The node may have sent its request before that. */
+    /** Answers a join request that arrived before the link to its sender was up. Called when that link comes up. */
     public void linked(MemberId to, long nowNanos) {
         JoinRequest request = unanswered.remove(to);
         if (request != null) {
@@ -104,12 +105,12 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** A node asks to join. */
+    /** Answers a node's join request. */
     public void onJoinRequest(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
         if (!request.joiner().id().equals(from)) {
             throw new MalformedException(from + " asks for " + request.joiner().id());
         }
-        // A replica keeps the link that its protocol uses.
+        // If the sender is a replica of the durable log, the link that the protocol uses for it is left unchanged.
         if (replicas.find(from).isEmpty()) {
             peers.keepUntil(from, path, request.address(), nowNanos + silenceLimitNanos);
         }
@@ -137,8 +138,8 @@ public final class Sponsor implements MembershipListener {
     }
 
     private boolean isElsewhere(JoinRequest request, NetworkPath path) {
-        // A node with another group's log would move to that transport, return to the one that its log names, and
-        // repeat this forever.
+        // A node that has another group's log is not redirected. It would move to the group's transport, return to the
+        // transport that its log names, and repeat this forever.
         return (context.isServing() || isMissingVoter(request))
                 && admission.otherLog(request).isEmpty()
                 && (!request.copy().isDurable() || request.copy().epoch() < state.epoch())
@@ -179,7 +180,8 @@ public final class Sponsor implements MembershipListener {
             return renew("the group knows a later incarnation of this node, whose clock was set back", earlier.get());
         }
         if (earlier.isPresent()) {
-            // A blocked group removes nobody, and the joiner's operator needs to know why.
+            // A blocked group can't remove the earlier incarnation, so the joiner's operator is shown why the group is
+            // blocked.
             return respond(
                     Verdict.WAIT,
                     admission
@@ -190,8 +192,8 @@ public final class Sponsor implements MembershipListener {
     }
 
     /**
-     * Whether the group is blocked, and the joiner is a voter that has never had a log. A blocked group admits nobody,
-     * so the joiner gets a snapshot, and then votes like a node that has restarted with its log.
+     * Returns true if the group is blocked and the joiner is a voter that has never had a log. A blocked group can't
+     * admit a joiner, so this joiner receives a snapshot and then votes like a node that has restarted with its log.
      */
     private boolean isMissingVoter(JoinRequest request) {
         return canCatchUp()
@@ -200,7 +202,7 @@ public final class Sponsor implements MembershipListener {
                 && state.voters().ids().contains(VoterId.of(request.joiner()));
     }
 
-    /** The answer to a node that may join, but perhaps not now. */
+    /** Returns the response to a node that is allowed to join: it is either accepted, or has to wait. */
     private JoinResponse acceptOrDelay(JoinRequest request, long nowNanos) {
         MemberId id = request.joiner().id();
         Optional<String> delay = admission.delay(id, nowNanos).or(() -> retention.referral(request, nowNanos));
@@ -213,7 +215,8 @@ public final class Sponsor implements MembershipListener {
         if (!transfers.containsKey(id) && transfers.size() >= TRANSFER_LIMIT) {
             return respond(Verdict.WAIT, context.self() + " is already serving " + TRANSFER_LIMIT + " joiners");
         }
-        // They may still have the group's state. The joiner has to know them if all others end.
+        // The missing members may still have the group's state. The joiner needs their names in case all current
+        // members fail.
         List<String> missing = state.missing().names().stream()
                 .filter(name -> !name.equals(id.name()))
                 .toList();
@@ -240,7 +243,8 @@ public final class Sponsor implements MembershipListener {
                 && present.stream.confirmed() == 0
                 && !present.stream.isBroken()
                 && present.canServe(request.position())) {
-            // It asked again before it had the first answer: the transfer need not start again.
+            // The joiner repeated its request before it received the first response, so the running transfer need not
+            // restart.
             present.heardNanos = nowNanos;
             return;
         }
@@ -262,7 +266,10 @@ public final class Sponsor implements MembershipListener {
         return outgoing;
     }
 
-    /** A node whose log is too old asks for a snapshot. If there is no transfer, its first credit tells it so. */
+    /**
+     * Handles a snapshot request from a node whose log is too old. If no transfer can be started, the node learns that
+     * from the answer to its first credit frame.
+     */
     public void onCatchUp(MemberId from, long nowNanos) {
         end(from);
         replicas.find(from).ifPresent(who -> beginCatchUp(who, nowNanos));
@@ -280,7 +287,10 @@ public final class Sponsor implements MembershipListener {
         return replicas.activity() == LogAnnouncement.Activity.READY;
     }
 
-    /** Once the receiver follows the log closely, its protocol takes over. */
+    /**
+     * Completes a catch-up transfer once the receiver is close to the end of the log. The receiver's protocol then
+     * takes over.
+     */
     private void completeCatchUp(StateSender outgoing, long nowNanos) {
         if (!canCatchUp()) {
             end(outgoing.joiner.id());
@@ -305,12 +315,12 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** A model has ejected a member, so it must not return with its state. */
+    /** Records that a model has ejected a member, so that the member can't rejoin with its own state. */
     public void ejected(MemberId member) {
         retention.ejected(member);
     }
 
-    /** A joiner has processed part of its transfer. */
+    /** Handles a flow-control credit, by which a joiner reports how much of its transfer it has processed. */
     public void credit(MemberId from, ByteReader in, long nowNanos) {
         long transfer = in.getLong();
         Credit credit = new Credit(in.getLong(), in.getLong(), in.getInt(), in.getLong());
@@ -324,7 +334,8 @@ public final class Sponsor implements MembershipListener {
                 }
             } else if (!outgoing.isRecorded && outgoing.hasSentState()) {
                 outgoing.isRecorded = true;
-                // If this member fails now, the joiner may be the only one that has the state.
+                // Records the joiner on disk, because if this member fails now, the joiner may be the only node that
+                // has the state.
                 crashReports.recordJoiner(outgoing.joiner);
             }
             if (outgoing.isComplete && outgoing.stream.processed() == outgoing.stream.end()) {
@@ -334,12 +345,14 @@ public final class Sponsor implements MembershipListener {
     }
 
     /**
-     * The transfer that a joiner refers to; null if there is none. Then the joiner is told so: it hears this member's
-     * heartbeats, and would wait forever for a stream that has ended.
+     * Returns the transfer that a joiner's frame refers to, or null if there is none. In that case the joiner is
+     * notified that the transfer has ended, because it still receives this member's heartbeats and would otherwise wait
+     * forever.
      */
     private @Nullable StateSender transferOf(MemberId from, long transfer, long nowNanos) {
         StateSender outgoing = transfers.get(from);
-        // It received part of this transfer, and has started again since, so it knows nothing of the transfer any more.
+        // The joiner received part of this transfer but has restarted its join since, so it has no record of the
+        // transfer any more.
         boolean forgotten =
                 transfer == StateReceiver.NO_TRANSFER && outgoing != null && outgoing.stream.confirmed() > 0;
         boolean another = transfer != StateReceiver.NO_TRANSFER && outgoing != null && outgoing.transfer != transfer;
@@ -355,8 +368,8 @@ public final class Sponsor implements MembershipListener {
     }
 
     /**
-     * A joiner is ready. It is admitted only if it is not far behind here, since the group's progress depends on all
-     * members.
+     * Handles a joiner's report that it is ready to be admitted. The joiner is admitted only if it is not far behind
+     * this member, because the group's progress depends on all members.
      */
     public void ready(MemberId from, ByteReader in, long nowNanos) {
         long transfer = in.getLong();
@@ -366,13 +379,14 @@ public final class Sponsor implements MembershipListener {
         if (outgoing == null || outgoing.transfer != transfer) {
             return;
         }
-        // The joiner has not voted on a later stack, and may be unable to run it.
+        // The epochs must match, because the joiner has not voted on a later stack and may be unable to run it.
         if (epoch == state.epoch()
                 && outgoing.hasCaughtUp(nowNanos)
                 && !state.view().contains(from)
                 && state.view().member(from.name()).isEmpty()) {
             if (admission.refusedByGroup(outgoing.joiner, state.view()).isPresent()) {
-                // The group's stack or state has changed since it asked. It will ask again, and get the reason.
+                // The group's stack or state has changed since the join request. The joiner will repeat the request,
+                // and then receive the reason for the refusal.
                 peers.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
                 crashReports.forget(from);
                 end(from);
@@ -384,7 +398,10 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** A heartbeat has arrived. Its sender may be a joiner. */
+    /**
+     * Handles a heartbeat. If its sender is a joiner, records that the joiner is alive, and ends the transfer once the
+     * joiner reports that it is a member.
+     */
     public void onHeartbeat(MemberId from, Heartbeat heartbeat, long nowNanos) {
         StateSender outgoing = transfers.get(from);
         if (outgoing != null) {
@@ -395,7 +412,7 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** A joiner is a member now, and no longer needs its sponsor. */
+    /** Ends the transfer to a joiner that has become a member and no longer needs its sponsor. */
     private void arrived(MemberId joiner) {
         if (transfers.containsKey(joiner) && state.view().contains(joiner)) {
             LOG.info("group={} joiner={} transfer=done", context.name(), joiner);
@@ -404,7 +421,7 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** A block was delivered here. */
+    /** Appends a block that this member has delivered to all running transfers. */
     public void delivered(Block block) {
         if (!transfers.isEmpty()) {
             transfers.values().forEach(outgoing -> outgoing.block(block));
@@ -425,7 +442,8 @@ public final class Sponsor implements MembershipListener {
     }
 
     /**
-     * A transfer can follow the log across a voted stack change, but not to another transport or past a forced change.
+     * Ends all transfers unless the new epoch results from an ordinary voted stack change. A transfer can't follow the
+     * log to another transport or past a forced change.
      */
     @Override
     public void epochBegan(View view, Cause cause) {
@@ -435,23 +453,26 @@ public final class Sponsor implements MembershipListener {
     }
 
     /**
-     * This member has written the group's state for a joiner, or could not do so.
+     * Records whether this member could write the group's state for a joiner.
      *
-     * @param why it could not; empty if it could
+     * @param why the reason for the failure, or empty if the state was written
      */
     private void wroteState(String why) {
         failing.set(why.isEmpty() ? "" : context.self().name() + " can't send the group's state to joiners: " + why);
         failureEndNanos = context.now() + FAILURE_NANOS;
     }
 
-    /** Called after every burst. Sends what was delivered on to the joiners. */
+    /** Forwards the newly delivered entries to the joiners. Called after every burst of deliveries. */
     public void burstEnd() {
         if (!transfers.isEmpty()) {
             transfers.values().forEach(outgoing -> outgoing.stream.pump());
         }
     }
 
-    /** At every tick. */
+    /**
+     * Ends the transfers that are broken or whose joiner is gone, and advances the other transfers. Called at every
+     * tick.
+     */
     public void tick(long nowNanos) {
         unanswered.keySet().removeIf(id -> peers.find(id).isEmpty());
         for (StateSender outgoing : List.copyOf(transfers.values())) {
@@ -475,7 +496,9 @@ public final class Sponsor implements MembershipListener {
         }
     }
 
-    /** How many bytes per second each member may write, so that all joiners catch up. Called once for each tick. */
+    /**
+     * Returns how many bytes per second each member may write so that all joiners can catch up. Called once per tick.
+     */
     public long writeLimit(long nowNanos) {
         return transfers.values().stream()
                 .filter(outgoing -> !outgoing.isCatchUp || !outgoing.isComplete)
@@ -489,7 +512,8 @@ public final class Sponsor implements MembershipListener {
             restarts.clear();
         }
         if (outgoing.stream.snapshot().hasDiskFailed()) {
-            // After a break, the writer would not wait for the joiner, and so would need the disk again.
+            // Resets the count, because after a broken transfer the snapshot writer would not wait for the joiner, and
+            // would therefore need the failed disk again.
             restarts.remove(id.name());
         } else if (outgoing.stream.isBroken()) {
             restarts.merge(id.name(), 1, (before, one) -> Math.min(RESTARTS_LIMIT, before + one));

@@ -43,24 +43,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The receiving end of a state transfer: a joiner with a sponsor. It takes the snapshot, then the tail of the log,
- * links with all members, says that it is ready, and becomes a member with the view that contains it. Group's thread,
- * except for restoring the models.
+ * The joiner's end of a state transfer from one sponsor. It restores the snapshot, applies the log entries that follow
+ * it, opens links with all members, and reports to the sponsor that it is ready. The joiner becomes a member when it
+ * applies the view that contains it. Runs on the group's thread, except for restoring the models.
  */
 public final class StateReceiver implements ChunkReceiver.Owner {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateReceiver.class);
 
     private static final int READY_LAG_BYTES = 1 << 18;
-    /** The transfer number before a transfer has started. */
+    /** The transfer number that is used before a transfer has started. */
     static final long NO_TRANSFER = 0;
 
     private static final long EARLY_LIMIT_BYTES = 1L << 26;
 
-    /** A transfer without progress is reported after this many silence limits. */
+    /** A transfer is reported as stalled after this many silence limits without progress. */
     private static final int REPORT_FACTOR = 2;
     /**
-     * It is restarted after this many. A large state may just take long to write, so each restart doubles that time.
+     * A stalled transfer is restarted after this many silence limits. Each restart doubles that time, because a large
+     * state may simply take long to write.
      */
     private static final long RESTART_FACTOR = 8;
 
@@ -68,7 +69,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     final MemberId sponsor;
 
-    /** Whether the state is for a log that is too old. The node then enters the view through its protocol. */
+    /**
+     * True if the transfer replaces a durable log that is too old. The node then enters the view through its protocol,
+     * and not through the sponsor.
+     */
     private final boolean isCatchUp;
 
     private final MemberContext context;
@@ -82,8 +86,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private final EarlyFrames early = new EarlyFrames(EARLY_LIMIT_BYTES);
 
     /**
-     * The members that were asked for a link in this heartbeat interval. Asking at every tick would flood a group that
-     * many nodes join.
+     * The members that were asked to open a link to this node in the current heartbeat interval. Asking at every tick
+     * would flood a group that many nodes are joining.
      */
     private final Set<MemberId> approached = new HashSet<>();
 
@@ -97,7 +101,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     private Optional<GroupSnapshot.Head> head = Optional.empty();
     private boolean isIncremental;
     private boolean restoring;
-    /** Restarts the join once the aborted restore has ended. */
+    /** The action that restarts the join once the aborted restore has ended, or null if no restore was aborted. */
     private @Nullable Runnable restart;
 
     private boolean closed;
@@ -127,12 +131,12 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         this.silenceLimitNanos = 2 * context.settings().timing().suspicionNanos();
     }
 
-    /** The sponsor is alive. */
+    /** Records that the sponsor is still alive. */
     void onHeartbeat(long nowNanos) {
         heardNanos = nowNanos;
     }
 
-    /** The transfer begins. */
+    /** Handles the sponsor's announcement that the transfer begins. */
     public void begin(ByteReader in) {
         long number = in.getLong();
         long windowBytes = in.getLong(HostSettings.MIN_WINDOW_BYTES, HostSettings.MAX_WINDOW_BYTES);
@@ -153,7 +157,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** The sponsor no longer serves a transfer, or never did. */
+    /** Handles the sponsor's notice that it has ended the transfer, or never started it. */
     public void ended(ByteReader in) {
         long number = in.getLong();
         in.atEnd();
@@ -162,7 +166,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** A chunk has arrived. */
+    /** Handles a chunk of the transfer stream. */
     public void chunk(ByteReader in, Slab slab) {
         long number = in.getLong();
         long offset = in.getLong();
@@ -197,9 +201,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /**
-     * Restarts the join, but not while another thread works on the models. A restore that waits for more of the
-     * snapshot is aborted. One that has all of it continues, since this node may be the last with the state; a later
-     * tick finds the reason to restart again.
+     * Restarts the join, but not while another thread is restoring the models. A restore that still waits for parts of
+     * the snapshot is aborted first. A restore that has the whole snapshot continues, because this node may be the last
+     * one with the state; a later tick then detects the reason for the restart again.
      */
     private void abort(Runnable restartJoin) {
         ChunkReceiver from = stream;
@@ -244,7 +248,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** Gives this node's own state to the new state machines. */
+    /** Restores the new state machines from this node's retained state, for an incremental transfer. */
     private void resume(LocalSnapshot own) {
         restoring = true;
         context.explain("receiving the entries after " + own.head().lastIndex() + " from " + sponsor);
@@ -277,7 +281,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             return;
         }
         if (!isIncremental) {
-            // Listeners get the entries after this state. Continuing from the old state would repeat them.
+            // Listeners now receive the entries that follow the new snapshot. A later incremental transfer from the old
+            // retained state would deliver them again.
             retained.requireFullTransfer();
         }
         head = Optional.of(restored);
@@ -285,17 +290,17 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         tick(context.now());
     }
 
-    /** True while another thread is restoring the models. */
+    /** Returns true while another thread is restoring the models. */
     boolean isRestoring() {
         return restoring;
     }
 
-    /** Whether this node has a recent copy of the group's state. */
+    /** Returns true if the snapshot has been restored, so that this node has a recent copy of the group's state. */
     boolean hasState() {
         return head.isPresent();
     }
 
-    /** Applies the part of the log's tail that has arrived. */
+    /** Applies the log records that have arrived after the snapshot. */
     private void follow() {
         ChunkReceiver from = stream;
         if (from == null || head.isEmpty() || closed) {
@@ -316,9 +321,9 @@ public final class StateReceiver implements ChunkReceiver.Owner {
     }
 
     /**
-     * A joiner applies the log no faster than its callbacks run. They would otherwise fill the memory, and stop the
-     * whole group once this node is a member. But the group does not wait for a joiner that it may have admitted
-     * already.
+     * Returns true if applying the log has to pause because the callbacks lag behind. The queued callbacks would
+     * otherwise fill the memory, and stall the whole group once this node is a member. A joiner that has reported that
+     * it is ready does not pause, because it may already have been admitted and the group must not wait for it.
      */
     private boolean waitsForCallbacks() {
         return !hasSentReady && callbacks.lag();
@@ -368,14 +373,20 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** A missed entry is applied only to the state that it was applied to at the sponsor. */
+    /**
+     * Checks that this node is at the given log position, so that a missed entry is only applied to the same state as
+     * at the sponsor.
+     */
     private void checkPosition(long index, long digest) {
         if (index != state.lastIndex() || digest != state.lineage().history()) {
             ownStateFailed("differs from that of " + sponsor + " at entry " + index);
         }
     }
 
-    /** A protocol frame arrived before this member's machine started: another member is ahead of the sponsor. */
+    /**
+     * Buffers a protocol frame that has arrived before this member's protocol instance has started. That happens when
+     * another member is ahead of the sponsor.
+     */
     public void onEarlyFrame(FrameOrigin frame, Slab slab, int offset, int length) {
         if (!hasSentReady) {
             return;
@@ -386,7 +397,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** Called at every tick, and when a link comes up. */
+    /**
+     * Checks the sponsor and the progress of the transfer, repeats the last credit, and reports to the sponsor when
+     * this node is ready. Called at every tick, and when a link comes up.
+     */
     public void tick(long nowNanos) {
         if (isWakeUpQueued) {
             follow();
@@ -403,7 +417,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         if (from != null) {
             from.credit();
         } else {
-            // If the sponsor gave up before the transfer began, it answers this with ENDED.
+            // If the sponsor gave up before the transfer began, it answers this credit with ENDED.
             credit(Credit.NONE);
         }
         if (head.isPresent() && !hasSentReady && !callbacks.caughtUp()) {
@@ -414,13 +428,17 @@ public final class StateReceiver implements ChunkReceiver.Owner {
                 && from != null
                 && !isCatchUp
                 && state.view().member(context.self().name()).isEmpty()) {
-            // This node's own state has a view with its earlier incarnation, until the missed entries are applied.
+            // Reached only if the view has no member with this node's name. In an incremental transfer, the view
+            // contains this node's earlier incarnation until the missed entries are applied.
             connectAndReportReady(from, nowNanos);
         }
         checkProgress(nowNanos);
     }
 
-    /** Heartbeats show only that the sponsor is alive. One of its models, or a disk, may still hang. */
+    /**
+     * Reports a stalled transfer, and eventually restarts it. Heartbeats only show that the sponsor is alive; one of
+     * its models, or a disk, may still hang.
+     */
     private void checkProgress(long nowNanos) {
         ChunkReceiver from = stream;
         long received = from == null ? 0 : from.receivedBytes();
@@ -448,7 +466,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** Links with all members, and tells the sponsor when this node is ready. */
+    /** Opens links with all members, and reports to the sponsor when this node is ready to be admitted. */
     private void connectAndReportReady(ChunkReceiver from, long nowNanos) {
         if (nowNanos >= approachAgainNanos) {
             approachAgainNanos = nowNanos + context.settings().timing().heartbeatNanos();
@@ -478,7 +496,8 @@ public final class StateReceiver implements ChunkReceiver.Owner {
             context.explain(
                     "this node was excluded too often; it joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s");
         } else if (!isReady) {
-            // Reported again when it has halved, not at every tick.
+            // The lag is rounded down to a power of two, so that the status message changes only when the lag has
+            // halved, not at every tick.
             long least = Long.highestOneBit(from.lagBytes()) >> 10;
             context.explain("catching up with the group: at least " + least + " KiB of the log remain");
         } else if (joiner.prepareAdmission()) {

@@ -29,7 +29,11 @@ import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The sending end of a state transfer: one joiner at its sponsor. Group's thread, except for writing the snapshot. */
+/**
+ * The sponsor's end of a state transfer to one joiner. It writes a snapshot to the joiner's stream, appends the entries
+ * that are delivered afterwards, and judges when the joiner has caught up. Runs on the group's thread, except for
+ * writing the snapshot.
+ */
 final class StateSender {
 
     private static final Logger LOG = LoggerFactory.getLogger(StateSender.class);
@@ -37,14 +41,18 @@ final class StateSender {
     private static final long TAIL_MEMORY_BYTES = 1L << 26;
     private static final long BEHIND_BYTES = 1L << 26;
 
-    /** The snapshot's writer may be this far ahead of what the window allows to send. */
+    /** How far the thread that writes the snapshot may run ahead of what the window allows to be sent. */
     private static final long WRITE_AHEAD_BYTES = 1L << 22;
 
-    /** The longest time that the snapshot's writer waits for the joiner before it continues in a file. */
+    /**
+     * The longest time that the thread that writes the snapshot waits for the joiner before it spills the rest to a
+     * file.
+     */
     private static final long WRITER_WAIT_NANOS = 1_000_000_000L;
 
     /**
-     * How far a joiner may lag when it is admitted, unless it is far away. The group then waits for about this long.
+     * How far a joiner may lag behind when it is admitted, unless its round-trip time requires more. The admission
+     * stalls the group for about this long.
      */
     private static final long DELAY_LIMIT_NANOS = 100_000_000L;
 
@@ -53,12 +61,17 @@ final class StateSender {
     final ChunkSender stream;
     long heardNanos;
 
-    /** Whether the stream has its last record. */
+    /** True once the last record has been appended to the stream. */
     boolean isComplete;
 
-    /** Whether the receiver replaces its log, and then enters the view through its protocol. */
+    /**
+     * True if the transfer replaces the receiver's durable log. The receiver then enters the view through its protocol.
+     */
     boolean isCatchUp;
-    /** Whether this node will remember after a crash that the joiner may have the group's state. */
+    /**
+     * True once the joiner has been passed to the last-view file, so that this node remembers after a crash that the
+     * joiner may have the group's state.
+     */
     boolean isRecorded;
 
     private final MemberContext context;
@@ -68,7 +81,10 @@ final class StateSender {
     private final JoinThrottle throttle;
     private final long windowBytes;
 
-    /** The position after which the stream begins; none if it begins with a snapshot. */
+    /**
+     * The log position after which an incremental transfer begins, or {@code NONE} if the stream begins with a
+     * snapshot.
+     */
     private LogPosition after = LogPosition.NONE;
 
     private boolean announced;
@@ -77,7 +93,8 @@ final class StateSender {
     private long delayNanos = Long.MAX_VALUE;
 
     /**
-     * @param wroteState receives the reason why the snapshot could not be written; empty if it was
+     * @param wroteState receives the reason why the snapshot could not be written; an empty string if the snapshot was
+     *     written
      * @param restarts how many earlier transfers to this joiner have failed
      */
     StateSender(
@@ -111,10 +128,11 @@ final class StateSender {
     }
 
     private ChunkSender.Limits limits(int restarts) {
-        // A joiner is least behind right after a snapshot. So a new snapshot is tried a few times before the joiner is
-        // allowed to be further behind.
+        // A joiner lags least right after a snapshot. So the transfer is retried a few times with a new snapshot before
+        // the allowed lag is doubled.
         long behindBytes = BEHIND_BYTES << restarts / 4;
-        // A model may have given up the last snapshot because it was open for too long.
+        // After a restart, the writer does not wait for the joiner, because a model may have aborted the last snapshot
+        // for being open too long.
         long waitNanos = restarts == 0 && context.environment().mayBlock() ? WRITER_WAIT_NANOS : 0;
         return new ChunkSender.Limits(
                 windowBytes, behindBytes, new OutgoingSnapshot.Limits(windowBytes + WRITE_AHEAD_BYTES, waitNanos));
@@ -140,19 +158,23 @@ final class StateSender {
     /** Takes a snapshot of the current state, and writes it in the background. */
     void begin() {
         GroupSnapshot snapshot = state.snapshot();
-        // The writer may wait for the joiner, so it has a thread of its own. The executor ends with this task.
+        // The writer may block while it waits for the joiner, so it gets its own thread. The executor shuts down after
+        // this task.
         try (TaskExecutor writer = context.environment().executor(context.name(), "transfer")) {
             writer.execute(() -> write(snapshot, stream.snapshot()));
         }
     }
 
-    /** Begins without a snapshot, with the records that follow the joiner's own state. */
+    /**
+     * Begins an incremental transfer, which has no snapshot and starts with the records that follow the joiner's own
+     * state.
+     */
     void beginAfter(LogPosition position, List<ByteBuffer> missed) {
         after = position;
         stream.beginWith(missed);
     }
 
-    /** Whether a joiner at this position can use the stream. */
+    /** Returns true if a joiner at the given log position can use this stream. */
     boolean canServe(LogPosition position) {
         return !after.exists() || after.equals(position);
     }
@@ -178,7 +200,7 @@ final class StateSender {
         }
     }
 
-    /** The joiner confirms a part of the stream. */
+    /** Handles the joiner's acknowledgement of a part of the stream, and measures how far the joiner lags behind. */
     void credit(Credit credit, long nowNanos) {
         stream.credit(credit);
         if (stream.isWritten() && stream.processed() >= markOffset) {
@@ -189,14 +211,15 @@ final class StateSender {
         stream.pump();
     }
 
-    /** Whether the joiner has received the snapshot. */
+    /** Returns true if the joiner has acknowledged the whole snapshot. */
     boolean hasSentState() {
         return stream.confirmed() >= stream.snapshotBytes();
     }
 
     /**
-     * Whether the joiner follows the log closely: it has confirmed what the log contained a moment ago. The joiner
-     * can't judge this, since it knows only what has arrived over a link that may be slow.
+     * Returns true if the joiner follows the log closely, which means that it has processed everything that the log
+     * contained a moment ago. The joiner can't judge this itself, because it only sees what has arrived over a link
+     * that may be slow.
      */
     boolean hasCaughtUp(long nowNanos) {
         boolean hasAll = stream.isWritten() && stream.processed() == stream.end();
@@ -204,7 +227,9 @@ final class StateSender {
         return hasAll || delayNanos <= limitNanos && nowNanos - markNanos <= limitNanos;
     }
 
-    /** How many bytes per second each member may write, so that this joiner catches up. Called once for each tick. */
+    /**
+     * Returns how many bytes per second each member may write so that this joiner can catch up. Called once per tick.
+     */
     long writeLimit(long nowNanos) {
         return throttle.limit(stream.processed(), stream.logBytes(), hasCaughtUp(nowNanos), nowNanos);
     }
@@ -228,7 +253,7 @@ final class StateSender {
         stream.append(LogTail.CHECKPOINT, snapshotRecord);
     }
 
-    /** The view that includes the joiner is the last record that it gets from its sponsor. */
+    /** Appends a view to the stream. The view that includes the joiner is the last record of the stream. */
     void view(View view, byte[] bytes) {
         if (!isComplete) {
             stream.append(bytes);
@@ -236,7 +261,10 @@ final class StateSender {
         }
     }
 
-    /** Repeats that the transfer begins, until the joiner has received some of it. */
+    /**
+     * Sends pending data, and repeats the announcement of the transfer until the joiner has acknowledged some of it.
+     * Called at every tick.
+     */
     void tick() {
         if (announced && stream.confirmed() == 0) {
             announce();

@@ -31,20 +31,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Merges partitions when this member meets another side of its group: one that continued without it, or another
- * timeline altogether. The side that does not prevail yields, after asking. A member that allows it promises not to
- * yield to the asker's timeline, so that the two sides can't both vanish. Members with logs on disk never yield; see
- * {@link org.consort.host.durable.recovery.Replicas}. Group's thread.
+ * Merges network partitions when this member meets another side of its group: members that have continued without it,
+ * or that are on a different timeline. The side that does not prevail asks for permission, and then yields and rejoins.
+ * A member that grants the permission promises not to yield to the requester's timeline, so that the two sides can't
+ * both give up their state. Members with logs on disk never yield; see
+ * {@link org.consort.host.durable.recovery.Replicas}. Runs on the group's thread.
  */
 public final class PartitionMerge implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
-    /** For how many suspicion timeouts a warning lasts. The seeds are probed twice in that time. */
+    /**
+     * For how many suspicion timeouts a warning about another group or denied access stays in effect. The seeds are
+     * probed twice in that time.
+     */
     private static final long WARNING_FACTOR = 20;
 
     private static final long PROMISE_FACTOR = 5;
 
-    /** How many other groups and sides it can deal with at once. */
+    /** The maximum number of other groups, and of other sides, that are tracked at once. */
     private static final int GROUP_LIMIT = 256;
 
     private final MemberContext context;
@@ -59,7 +63,7 @@ public final class PartitionMerge implements MembershipListener {
     private final Conditions.Source otherGroup;
     private String denial = "";
     private long deniedUntilNanos = Long.MIN_VALUE;
-    /** When this member last met another group. */
+    /** The time at which this member last met a separate group with the same name. */
     private long metNanos;
 
     /** @param ownSide describes this member's side at the time of the call */
@@ -78,7 +82,9 @@ public final class PartitionMerge implements MembershipListener {
         retained.drop(view, state.lineage());
     }
 
-    /** Decides on the reply to a member's heartbeat. */
+    /**
+     * Compares the side that another member reports in its heartbeat with this member's side, and returns how to reply.
+     */
     public Reply onHeartbeat(PeerSummary from, Heartbeat theirs, long nowNanos) {
         if (state.isDurable() && theirs.copy().isDurable()) {
             return Reply.NONE;
@@ -95,28 +101,32 @@ public final class PartitionMerge implements MembershipListener {
         if (theirs.number() > state.view().number()) {
             return leftBehind(theirs);
         }
-        // The sender can only conclude that it was left behind once it knows that both have the same history.
+        // A sender in an older view gets a heartbeat, because it can only conclude that it was left behind once it has
+        // verified that both members have the same history.
         boolean isNewView = from.viewTimeline() != theirs.timeline() || from.viewNumber() != theirs.number();
         return isNewView && theirs.number() < state.view().number() ? Reply.HEARTBEAT : Reply.NONE;
     }
 
     /**
-     * Whether the other member has begun an epoch that this one has not. The protocol of the old epoch may exclude this
-     * member after the last entry. The view does not change then, but this member can never reach the new epoch. It has
-     * to rejoin.
+     * Returns true if the other member is on the same side, but has begun an epoch that this member has not. The
+     * protocol of the old epoch may exclude this member after the epoch's last entry. The view does not change then,
+     * but this member can never reach the new epoch, and has to rejoin.
      */
     private boolean isInLaterEpoch(Heartbeat theirs) {
         return isSameSide(theirs) && theirs.copy().epoch() > state.epoch();
     }
 
-    /** Whether one of the two views follows the other. */
+    /**
+     * Returns true if the other member's view and this member's view belong to the same history, so that they are equal
+     * or one succeeds the other.
+     */
     private boolean isSameSide(Heartbeat theirs) {
         return theirs.timeline() == state.view().timeline() && !isForked(theirs);
     }
 
     /**
-     * Whether two sides with the same timeline have diverged, because each considered the other proven dead: they have
-     * different views with the same number.
+     * Returns true if two sides on the same timeline have diverged, so that they have different views with the same
+     * number. That happens if each side considered the other proven dead.
      */
     private boolean isForked(Heartbeat theirs) {
         Lineage lineage = state.lineage();
@@ -130,8 +140,8 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * The group continues with that member, and with the other members of this view that move to its side. They may
-     * fail before this node has the group's state.
+     * Retains this member's state, and records which nodes the group continues with: the given member, and the other
+     * members of this view, which move to its side. They may all fail before this node has received the group's state.
      */
     private void prepareToYield(MemberId other, Heartbeat theirs) {
         retained.retain(state, theirs.timeline());
@@ -140,23 +150,23 @@ public final class PartitionMerge implements MembershipListener {
         context.notes().wasWith(names);
     }
 
-    /** The group has continued without this member. */
+    /** Returns the reply to a member whose newer view shows that the group has continued without this member. */
     private Reply leftBehind(Heartbeat theirs) {
         if (theirs.receiversNumber() != state.view().number()) {
-            // The other side has to know this member's last view before it can tell whether both have the same history.
+            // The other side needs this member's last view before it can check whether both have the same history.
             return Reply.HEARTBEAT;
         }
-        // A member that is leaving knows this already. It ends when the protocol says that all remaining members
-        // know it, too.
+        // A leaving member expects to be removed and does not yield. It ends when the protocol reports that all
+        // remaining members have learned of its removal.
         return context.isLeaving() ? Reply.NONE : Reply.ASK_TO_YIELD;
     }
 
-    /** Another timeline, or another side of this one. */
+    /** Returns the reply to a member that is on another timeline, or on a diverged side of this timeline. */
     private Reply onOtherSide(PeerSummary from, Heartbeat theirs, long nowNanos) {
         boolean forced = RecoveryPolicy.isSuperseded(state.describe(), theirs.copy());
         if (from.isMember() && !forced && state.forceable().isEmpty()) {
-            // It has left this member's view, and the protocol does not know that yet: it has to form a view without it
-            // first.
+            // The sender has left this member's view, but the protocol has not noticed yet. The protocol first has to
+            // form a view without the sender.
             return Reply.SUSPECT;
         }
         Decision decision = decide(from.id(), theirs);
@@ -168,7 +178,10 @@ public final class PartitionMerge implements MembershipListener {
         return decision.yields() && !promised(side(theirs), nowNanos) ? Reply.ASK_TO_YIELD : Reply.NONE;
     }
 
-    /** Names a side: its timeline, or if that is this member's own, the timeline and the oldest member. */
+    /**
+     * Returns an identifier for the sender's side: its timeline or, if that is also this member's timeline, a
+     * combination of the timeline and the side's oldest member.
+     */
     private long side(Heartbeat theirs) {
         return theirs.timeline() == state.view().timeline()
                 ? theirs.timeline() ^ ~(long) theirs.side().oldest()
@@ -183,7 +196,7 @@ public final class PartitionMerge implements MembershipListener {
         return RecoveryPolicy.prevails(ownSide.get(), theirs.copy());
     }
 
-    /** A node denies access to this one. If this member is blocked, that may be the reason. */
+    /** Records that another node has denied access to this node. If this member is blocked, that may be the cause. */
     public void denied(String address, String why, long nowNanos) {
         deniedUntilNanos = nowNanos + WARNING_FACTOR * suspicionNanos;
         denial = "the node at " + address + " denies access to this node (" + why
@@ -191,7 +204,10 @@ public final class PartitionMerge implements MembershipListener {
         context.statusChanged();
     }
 
-    /** Why another node denies access to this one; empty if none has done so recently. */
+    /**
+     * Returns the message about the latest denial of access by another node, or an empty string if there was none
+     * recently.
+     */
     public String denial() {
         return context.now() < deniedUntilNanos ? denial : "";
     }
@@ -214,9 +230,10 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * A member of another side asks whether it may yield to this one. An excluded member is about to give up its state
-     * itself, unless it is blocked. Then it may have the newest copy that is left, and answers those in older views
-     * like any blocked member. Otherwise each would wait for the other.
+     * Decides whether a member of another side may yield to this member's side. An excluded member does not grant the
+     * request, because it is about to give up its own state. The exception is an excluded member that is blocked: it
+     * may have the newest remaining copy, so it grants requests from older views like any blocked member. Otherwise the
+     * two members would wait for each other.
      */
     public Reply onYieldRequest(PeerSummary from, Heartbeat theirs, long nowNanos) {
         if (context.isLeaving()) {
@@ -241,8 +258,8 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * A member of a side that prevails allows this one to yield. Meanwhile this side may have changed, or promised not
-     * to.
+     * Handles the permission to yield from a member of a prevailing side. The decision is checked again, because this
+     * side may meanwhile have changed, or have promised not to yield.
      */
     public void onYieldGrant(MemberId from, ByteReader in, long nowNanos) {
         long timeline = in.getLong();
@@ -265,15 +282,15 @@ public final class PartitionMerge implements MembershipListener {
                             + " of the group was formed without this member, which was presumed dead");
             return;
         }
-        // An excluded member can't continue anyway.
+        // An excluded member can't continue anyway, so it yields unless its own side prevails.
         boolean yields = state.excluded().isPresent()
                 ? !prevails(theirs)
                 : decide(from, theirs).yields();
         if (!yields || promised(side(theirs), nowNanos) || isUpdatingModel()) {
             return;
         }
-        // The sender may be in this view: if it was forced, it left the view without the protocol, which could not
-        // remove it.
+        // The sender may still be in this member's view. After a force, the sender has left the view without involving
+        // the protocol, which was unable to remove it.
         if (timeline == state.view().timeline()) {
             LOG.warn(
                     "CONSORT-H206 group={} timeline={} yields-to={}", context.name(), Long.toHexString(timeline), from);
@@ -285,14 +302,17 @@ public final class PartitionMerge implements MembershipListener {
         }
     }
 
-    /** A rescue file would lack that model's last entries. This lasts for at most {@code replace.limit.ms}. */
+    /**
+     * Returns true while a model is being replaced. This member must not yield then, because its rescue file would lack
+     * that model's last entries. A replacement lasts for at most {@code replace.limit.ms}.
+     */
     private boolean isUpdatingModel() {
         return state.machines().all().stream()
                 .anyMatch(model -> model.machine() instanceof ModelStandIn standIn
                         && standIn.saved().isPresent());
     }
 
-    /** Ends this member, because another one on the same side is ahead of it. */
+    /** Ends this member so that it rejoins, because another member on the same side has advanced without it. */
     private void rejoin(MemberId ahead, Heartbeat theirs, String why) {
         prepareToYield(ahead, theirs);
         boolean isSure = theirs.receiversDigest() != Lineage.UNKNOWN;
@@ -307,11 +327,11 @@ public final class PartitionMerge implements MembershipListener {
     }
 
     /**
-     * Ends this member if the protocol has excluded it while it leaves, or if its log is on disk. Otherwise it keeps
-     * its state until it meets a member that has the group's: the message that excluded this one may have been the last
-     * one of members that have died since.
+     * Handles this member's exclusion by the protocol. A member that is leaving, or whose log is on disk, ends at once.
+     * Any other member keeps its state until it meets a member that has the group's state, because the members that
+     * excluded it may have died right afterwards.
      *
-     * @return true if it is time to contact the members of its last view again
+     * @return true if it is time to contact the members of the last view again
      */
     public boolean checkExclusion(long nowNanos) {
         if (state.excluded().isEmpty() || context.hasEnded()) {

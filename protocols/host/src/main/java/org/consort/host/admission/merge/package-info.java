@@ -1,5 +1,5 @@
 /**
- * Resolves a network partition: one side yields and rejoins. It first saves its state in a rescue file.
+ * Resolves a network partition: one side yields and rejoins. The yielding side first saves its state in a rescue file.
  *
  * <p>Read {@link org.consort.host.admission.merge.PartitionMerge} first.
  */

@@ -3,40 +3,46 @@ package org.consort.host.admission.policy;
 import org.consort.host.kernel.context.End;
 
 /**
- * The facts about a member that ends, and what follows from them for the state in its memory. A log on disk is never
+ * Describes how a member ends, and derives from that what happens to the state in its memory. A log on disk is never
  * affected. See {@code docs/internals/adr/0041-retained-state.md}.
  *
- * @param cause why it ends
- * @param request what its user has asked for
- * @param isDistrusted whether a model has found that its state is wrong
- * @param isHandedOver whether the other members have agreed to continue without it, and none was left out whose side of
- *     a partition may yet win
+ * @param cause why the member ends
+ * @param request what the member's user has requested
+ * @param isDistrusted whether a model has found that the member's state is wrong
+ * @param isHandedOver whether the other members have agreed to continue without this member, and no member is missing
+ *     whose side of a partition may still prevail
  */
 public record MemberEnd(End cause, Request request, boolean isDistrusted, boolean isHandedOver) {
 
-    /** What the user of a group has asked for. */
+    /** Whether, and how, the user of a group has requested to leave it. */
     public enum Request {
         NONE,
-        /** To leave for now, because the code that runs the group is about to be restarted. */
+        /** Leave temporarily, because the code that runs the group is about to be restarted. */
         SUSPEND,
-        /** To leave, and to forget the group. */
+        /** Leave permanently, and discard the group's state. */
         LEAVE
     }
 
-    /** What happens to the state. */
+    /** What happens to a member's in-memory state when the member ends. */
     public enum Fate {
-        /** The next incarnation continues from it, with the entries that it has missed if possible. */
+        /**
+         * The state is retained. The next incarnation continues from it, and receives only the missed entries if
+         * possible.
+         */
         KEEP,
-        /** The next incarnation gets the group's state, and continues from this one only if no member is left. */
+        /**
+         * The state is retained as a last resort. The next incarnation receives the group's full state, and continues
+         * from the retained state only if no member is left.
+         */
         KEEP_FOR_FULL_TRANSFER,
-        /** It is written to a rescue file, because the node can't continue from it. */
+        /** The state is written to a rescue file, because the node can't continue from it. */
         RESCUE,
         DROP
     }
 
     /**
-     * The state is kept unless the user drops it, or nobody may continue from it. The others may end at the same time,
-     * so their copies don't count.
+     * Returns what happens to the member's state. It is kept unless the user leaves the group, or no node may continue
+     * from it. The copies at other members are not relied on, because those members may end at the same time.
      */
     public Fate fate() {
         if (request == Request.LEAVE) {

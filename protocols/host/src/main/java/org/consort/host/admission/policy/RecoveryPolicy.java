@@ -15,33 +15,33 @@ import org.consort.host.base.wire.StateCopy.Side;
 import org.consort.spi.Timelines;
 
 /**
- * Decides whether a node bootstraps its group, waits, continues with its own copy of the state, or gives that copy up.
- * The functions are pure: their callers collect the copies, and carry out the decision. See
- * {@code docs/internals/recovery-policy.md}.
+ * Decides whether a node bootstraps its group, waits, continues with its own copy of the state, or gives that copy up
+ * and joins another node. The functions are pure: their callers collect the descriptions of the copies, and carry out
+ * the decision. See {@code docs/internals/recovery-policy.md}.
  */
 public final class RecoveryPolicy {
 
     private RecoveryPolicy() {}
 
-    /** What a node does. */
+    /** The action that the policy prescribes for a node. */
     public enum Action {
-        /** Nothing, until more nodes have answered. */
+        /** The node waits until more nodes have answered. */
         WAIT,
-        /** Starts a new group. */
+        /** The node starts a new group. */
         BOOTSTRAP,
-        /** Continues the group with its own copy. */
+        /** The node continues the group with its own copy of the state. */
         CONTINUE,
-        /** Gets the state from another node, as soon as that node can admit it. */
+        /** The node receives the state from another node, as soon as that node can admit it. */
         JOIN,
-        /** Nothing, until an operator acts. */
+        /** The node does nothing until an operator intervenes. */
         REFUSE
     }
 
     /**
-     * What a node does, and why.
+     * The action that a node has to take, and the reason for it.
      *
-     * @param node the other node that is the reason; empty if there is none
-     * @param why for the operator; empty if the caller has to supply the details
+     * @param node the name of the other node that caused the decision; empty if there is none
+     * @param why an explanation for the operator; empty if the caller has to supply the details
      */
     public record Decision(Action action, String node, String why) {
 
@@ -49,24 +49,24 @@ public final class RecoveryPolicy {
             this(action, "", "");
         }
 
-        /** The reason, if the action is {@link Action#REFUSE}. */
+        /** Returns the reason if the action is {@link Action#REFUSE}, and otherwise empty. */
         public Optional<String> refusal() {
             return action == Action.REFUSE ? Optional.of(why) : Optional.empty();
         }
 
-        /** Whether the node gives up its copy. */
+        /** Returns true if the node has to give up its own copy and join another node. */
         public boolean yields() {
             return action == Action.JOIN;
         }
     }
 
     /**
-     * Decides for one node.
+     * Decides what a node does, given its own copy of the state and the copies of other nodes.
      *
-     * @param self its name
-     * @param others the copies of the nodes that have answered, by name. A member includes those on its own side only
-     *     for a forced change
-     * @param force present if the node need not wait for unheard nodes, or for a majority
+     * @param self the node's name
+     * @param others the copies of the nodes that have answered, by name. A member includes the members of its own side
+     *     only for a forced change
+     * @param force present if the node need not wait for nodes that have not answered, or for a majority
      */
     public static Decision decide(
             String self, StateCopy own, Map<String, StateCopy> others, Unheard unheard, Optional<Force> force) {
@@ -76,7 +76,8 @@ public final class RecoveryPolicy {
         }
         Map<String, StateCopy> all = new TreeMap<>(others);
         all.put(self, own);
-        // Among equal copies, the first name wins. Members need no such rule, because only one of them decides.
+        // Among equal copies, the node whose name sorts first wins. Members need no such tie-breaker, because only one
+        // member makes the decision.
         Map.Entry<String, StateCopy> best = Map.entry(self, hasGroup(own) ? own : StateCopy.NONE);
         for (Map.Entry<String, StateCopy> node : all.entrySet()) {
             String name = node.getKey();
@@ -108,7 +109,7 @@ public final class RecoveryPolicy {
                 : choose(own, winner, best.getValue(), force.isPresent() ? Unheard.NOBODY : unheard);
     }
 
-    /** Decides for a node that meets one other node. */
+    /** Decides what a node does when it meets a single other node. */
     public static Decision decide(StateCopy own, String name, StateCopy other) {
         return decide("", own, Map.of(name, other), Unheard.NOBODY, Optional.empty());
     }
@@ -118,7 +119,8 @@ public final class RecoveryPolicy {
     }
 
     /**
-     * A member, or a node with a log, meets a member of another side. A durable copy never yields to another timeline.
+     * Decides what a member, or a node with a log, does when it meets a member of another side. A durable copy never
+     * yields to another timeline.
      */
     private static Decision decideMerge(StateCopy own, String name, StateCopy other) {
         if (own.kind() == Kind.LOG && own.timeline() != other.timeline()) {
@@ -154,7 +156,7 @@ public final class RecoveryPolicy {
                         && (theirs.entries() > 0 || isSuperseded(own, other));
     }
 
-    /** A member, or a node with a log, meets only nodes that are not members. */
+    /** Decides what a member, or a node with a log, does when none of the nodes that it meets is a member. */
     private static Decision withoutQuorum(
             StateCopy own, Map<String, StateCopy> others, Unheard unheard, String winner) {
         boolean meetsLog = others.values().stream().anyMatch(copy -> copy.kind() == Kind.LOG);
@@ -168,7 +170,10 @@ public final class RecoveryPolicy {
                 : new Decision(Action.JOIN, winner, winner + " has retained newer state");
     }
 
-    /** The node with the best copy continues or bootstraps the group, once no better copy can exist. */
+    /**
+     * Lets the node with the best copy continue or bootstrap the group, once it is certain that no better copy exists.
+     * Until then the node waits, and every other node joins it.
+     */
     private static Decision choose(StateCopy own, String winner, StateCopy best, Unheard unheard) {
         Optional<Doubt> doubt = unheard.doubts().stream()
                 .filter(each -> each.concernsAll || own.kind() == Kind.BOOTSTRAP_NODE)
@@ -199,12 +204,15 @@ public final class RecoveryPolicy {
         return new Decision(own.exists() ? Action.CONTINUE : Action.BOOTSTRAP);
     }
 
-    /** Whether an operator has forced the group to continue without the first copy. */
+    /**
+     * Returns true if the second copy supersedes the first, because an operator has forced the group to continue
+     * without the first copy.
+     */
     public static boolean isSuperseded(StateCopy copy, StateCopy other) {
         return Timelines.forces(other.timeline()) > Timelines.forces(copy.timeline());
     }
 
-    /** Whether the first copy is better than the second. Of two copies, at most one prevails. */
+    /** Returns true if the first copy is strictly better than the second. Of two copies, at most one prevails. */
     public static boolean prevails(StateCopy one, StateCopy other) {
         if (!one.exists() || !other.exists()) {
             return one.kind().compareTo(other.kind()) > 0;
@@ -222,7 +230,8 @@ public final class RecoveryPolicy {
         if (one.kind() != Kind.RETAINED || other.kind() != Kind.RETAINED) {
             return byTail == 0 ? byIndex > 0 : byTail > 0;
         }
-        // Each of these nodes decides for itself, so they need a total order. Not all of them have a tail.
+        // Each node with retained state decides for itself, so retained copies need a total order. The index is
+        // compared first, because not every copy has an undelivered tail.
         if (byIndex != 0) {
             return byIndex > 0;
         }
@@ -230,10 +239,11 @@ public final class RecoveryPolicy {
     }
 
     /**
-     * For the copy that prevails: another node whose copy and tail hold all of its entries, and more. Empty if a copy
-     * without a tail could then prevail over both.
+     * Finds another node that the prevailing copy should defer to, because that node's copy and undelivered tail hold
+     * all entries of the prevailing copy, and more. Returns empty if there is none, or if a copy without a tail could
+     * then prevail over both.
      *
-     * @param tail the progress of the own copy
+     * @param tail the progress of the own copy's undelivered tail
      */
     public static Optional<Map.Entry<String, StateCopy>> longerLog(
             StateCopy own, List<Long> tail, Map<String, StateCopy> others) {
@@ -257,7 +267,10 @@ public final class RecoveryPolicy {
         return order;
     }
 
-    /** The better side comes first. A blocked side loses, because it can admit nobody. */
+    /**
+     * Returns a comparator that sorts the better side of a partition first. A blocked side loses, because it can't
+     * admit the members of the other side.
+     */
     private static Comparator<StateCopy> bySide(long newestView) {
         return Comparator.comparing((StateCopy copy) -> side(copy).entries() == 0)
                 .thenComparing(copy -> copy.kind() == Kind.BLOCKED)
@@ -269,7 +282,8 @@ public final class RecoveryPolicy {
     }
 
     /**
-     * The oldest view that kept a majority on only one side decides. That never changes, whichever members fail later.
+     * Returns the bits that mark in which views a side lacked a majority, aligned so that two sides can be compared.
+     * The oldest view that had a majority on only one side then decides, regardless of which members fail later.
      */
     private static long minorities(Side side, long newestView) {
         long behind = newestView - side.number();

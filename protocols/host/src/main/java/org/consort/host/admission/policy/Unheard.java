@@ -3,17 +3,17 @@ package org.consort.host.admission.policy;
 import java.util.Set;
 
 /**
- * Where the group's state may be, apart from the nodes that have answered.
+ * Describes where else the group's state may be, apart from the nodes that have answered.
  *
- * @param nodes names of the nodes that may have had it. A refused connection is not an answer, because a firewall can
- *     refuse it too
+ * @param nodes the names of the nodes that may have had the state and have not answered. A refused connection is not an
+ *     answer, because a firewall can also refuse connections
  */
 public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
 
-    /** All nodes that matter have answered. */
+    /** Indicates that all relevant nodes have answered. */
     public static final Unheard NOBODY = new Unheard(Set.of(), Set.of());
 
-    /** Why nodes whose names are not known may have the state. */
+    /** A reason to suspect that nodes whose names are unknown may have the group's state. */
     public enum Doubt {
         LAST_VIEW_LOST(
                 true,
@@ -29,7 +29,10 @@ public record Unheard(Set<String> nodes, Set<Doubt> doubts) {
                         + " there. A silent seed may have the group's state: start it, or repair the network"),
         UNKNOWN_MEMBERS(false, "this node bootstraps the group unless a member contacts it within bootstrap.delay.ms");
 
-        /** If false, it matters only to a bootstrap node: a node with state knows by name who may have newer state. */
+        /**
+         * True if this doubt makes every node wait. If false, only a node that would bootstrap the group waits, because
+         * a node with state has the names of all nodes that may have newer state.
+         */
         final boolean concernsAll;
 
         final String why;

@@ -1,5 +1,5 @@
 /**
- * Decides whose copy of the state continues.
+ * Decides which node's copy of the state the group continues with.
  *
  * <p>Read {@link org.consort.host.admission.policy.RecoveryPolicy} first.
  */

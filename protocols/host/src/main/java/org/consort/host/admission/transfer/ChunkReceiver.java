@@ -10,35 +10,41 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 
 /**
- * The joiner's end of a stream: passes the snapshot on to the thread that restores it, and cuts the log tail into
- * records. It holds at most one window of the stream, and uses no disk. Group's thread.
+ * The joiner's end of a state transfer stream. It passes the snapshot on to the thread that restores it, and splits the
+ * log tail that follows into records. It holds at most one window of the stream, and uses no disk. Runs on the group's
+ * thread.
  *
- * <p>A link keeps the order of its frames, and loses some only when it breaks. So a chunk is lost if a later one
- * arrives first, and a chunk that is only late is never requested again, however slow the link is. Chunks that the
- * sponsor sent before it saw a request are ignored: each chunk says how many requests the sponsor had followed.
+ * <p>A link keeps its frames in order, and loses frames only when it breaks. So a chunk counts as lost only if a later
+ * chunk arrives first, and a chunk that is merely late is never requested again, however slow the link is. Each chunk
+ * carries the number of retransmission requests that the sponsor had processed, so that chunks sent before the latest
+ * request can be ignored.
  */
 public final class ChunkReceiver {
 
     private static final int RECORD_LIMIT_BYTES = Block.LIMIT_BYTES + (1 << 20);
 
-    /** A snapshot is not read before this much of it, or all, has arrived. Less than the smallest window. */
+    /**
+     * How much of a snapshot must have arrived before the restore starts, unless the snapshot is shorter. This is less
+     * than the smallest window.
+     */
     private static final int START_BYTES = 1 << 18;
 
     /** The joiner that the stream belongs to. */
     public interface Owner {
         /**
-         * Reports to the sponsor how far the stream is processed. Called repeatedly with the last credit, in case it
-         * was lost.
+         * Sends a credit, which reports to the sponsor how much of the stream is processed. Called repeatedly with the
+         * same credit, in case it was lost.
          */
         void credit(Credit credit);
 
         /**
-         * The snapshot can be read, on another thread. A read waits for bytes that have not arrived yet. Called once.
+         * Called once, when the snapshot can be read. It must be read on another thread, because a read blocks until
+         * its bytes have arrived.
          */
         void snapshotReadable(InputStream snapshot);
     }
 
-    /** A record of the tail: its kind, and its body. */
+    /** One record of the log tail, with its kind and its body. */
     public record Record(int kind, ByteBuffer body) {}
 
     private final Owner owner;
@@ -70,7 +76,7 @@ public final class ChunkReceiver {
         this.tailLimitBytes = (int) Math.min(Integer.MAX_VALUE / 2, windowBytes + RECORD_LIMIT_BYTES);
     }
 
-    /** Takes a chunk. The sponsor learns of it with the next call of {@link #credit}. */
+    /** Processes a chunk that has arrived. The next call of {@link #credit} acknowledges it to the sponsor. */
     public void chunk(Chunk chunk) {
         if (closed) {
             return;
@@ -116,12 +122,14 @@ public final class ChunkReceiver {
         snapshot.append(expected, bytes);
     }
 
-    /** Whether the whole snapshot has arrived. */
+    /** Returns true if the whole snapshot has arrived. */
     public boolean hasSnapshot() {
         return expected >= snapshotBytes;
     }
 
-    /** Whether the snapshot's reader has something to do, and so does not wait for the sponsor. */
+    /**
+     * Returns true if the thread that reads the snapshot has data to work on, and so is not waiting for the sponsor.
+     */
     public boolean isReaderBusy() {
         return readable && (hasSnapshot() || snapshot.consumed() < expected);
     }
@@ -137,7 +145,10 @@ public final class ChunkReceiver {
         tail.put(bytes);
     }
 
-    /** The next record of the tail, if it is whole; its body is borrowed until {@link #consumed}. */
+    /**
+     * Returns the record at the given offset of the buffered tail, if it has arrived completely. Its body is only valid
+     * until the next call of {@link #consumed}.
+     */
     public Optional<Record> next(int from) {
         int available = tail.position() - from;
         if (available < LogTail.HEADER) {
@@ -154,7 +165,10 @@ public final class ChunkReceiver {
         return Optional.of(new Record(tail.get(from), body));
     }
 
-    /** This many bytes of the tail are processed: with the next credit, the sponsor may send as many more. */
+    /**
+     * Discards the given number of processed bytes from the tail. The next credit allows the sponsor to send that many
+     * more bytes.
+     */
     public void consumed(int bytes) {
         if (bytes > 0) {
             tail.limit(tail.position()).position(bytes);
@@ -162,12 +176,12 @@ public final class ChunkReceiver {
         }
     }
 
-    /** How many bytes the joiner is behind what the sponsor has announced. */
+    /** Returns how many bytes the joiner is behind the end of the stream that the sponsor last announced. */
     public long lagBytes() {
         return known - expected + tail.position();
     }
 
-    /** How many bytes of the stream have arrived. */
+    /** Returns how many bytes of the stream have arrived. */
     public long receivedBytes() {
         return expected;
     }
@@ -188,7 +202,7 @@ public final class ChunkReceiver {
         }
     }
 
-    /** Takes no more chunks, and lets the snapshot's reader fail. */
+    /** Stops accepting chunks, and makes further reads of the snapshot fail. */
     public void close() {
         closed = true;
         snapshot.abort();

@@ -16,17 +16,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The sponsor's end of a joiner's stream: sends the snapshot while it is written, then the log tail, in chunks. It is
- * at most one window ahead of what the joiner has processed, and at most one {@link CongestionWindow} ahead of what the
- * joiner has received. Chunks may be lost; then the joiner asks for them again from an offset.
+ * The sponsor's end of a state transfer stream. It sends the snapshot in chunks while the snapshot is still being
+ * written, and then the log tail. It is at most one window ahead of what the joiner has processed, and at most one
+ * {@link CongestionWindow} ahead of what the joiner has received. If chunks are lost, the joiner requests a
+ * retransmission from an offset.
  *
- * <p>Group's thread, except for writing the snapshot and reading spools.
+ * <p>Runs on the group's thread, except for writing the snapshot and reading spools (temporary files).
  */
 public final class ChunkSender {
 
     /**
-     * A joiner that is further behind than this many times the length of the snapshot catches up faster with a new
-     * snapshot.
+     * The longest useful log tail, as a multiple of the snapshot's length. A joiner that is further behind catches up
+     * faster with a new snapshot.
      */
     private static final int TAIL_SHARE = 4;
 
@@ -35,17 +36,18 @@ public final class ChunkSender {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
 
     /**
-     * How far the joiner may be behind.
+     * The limits on how far the joiner may be behind.
      *
-     * @param windowBytes what was sent and not processed
-     * @param behindBytes what there is and was not received, beside a multiple of the snapshot's length
-     * @param snapshot how far the snapshot's writer may run ahead
+     * @param windowBytes the limit for bytes that were sent, but not yet processed by the joiner
+     * @param behindBytes the limit for bytes of the log tail that the joiner has not received, in addition to a
+     *     multiple of the snapshot's length
+     * @param snapshot how far the thread that writes the snapshot may run ahead
      */
     public record Limits(long windowBytes, long behindBytes, OutgoingSnapshot.Limits snapshot) {}
 
     /** The link to the joiner. */
     public interface Wire {
-        /** Sends a part of the stream; false if it can't be sent now. */
+        /** Sends a chunk of the stream. Returns false if it can't be sent now. */
         boolean chunk(Chunk chunk);
     }
 
@@ -58,7 +60,7 @@ public final class ChunkSender {
     private final CongestionWindow congestion;
     private final AtomicBoolean woken = new AtomicBoolean();
     private long snapshotBytes = Chunk.UNKNOWN;
-    /** How much of the snapshot can be sent. */
+    /** The number of snapshot bytes that are written and available for sending. */
     private long written;
 
     private long confirmed;
@@ -67,7 +69,10 @@ public final class ChunkSender {
     private long furthest;
     private int followed;
 
-    /** Bytes from spools, from {@link #readAt} to {@link #readEnd}: kept until the link takes them. */
+    /**
+     * The bytes that were read ahead from spools, from offset {@link #readAt} to {@link #readEnd}. They are kept until
+     * the link accepts them.
+     */
     private final Queue<ByteBuffer> read = new ArrayDeque<>();
 
     private long readAt;
@@ -76,11 +81,15 @@ public final class ChunkSender {
     private boolean closed;
     private boolean broken;
 
-    /** Whether the link had no room for the last probe. The other periodic frames may fill it at every tick. */
+    /**
+     * True if the link had no room for the last tail probe. The probe is then retried before the next tick, because
+     * other periodic frames may fill the link at every tick.
+     */
     private boolean isProbeDue;
 
     /**
-     * Creates a stream whose snapshot is still to be written. The snapshot overflows to the same place as the tail.
+     * Creates a stream whose snapshot is still to be written. The snapshot uses the same spool storage as the tail when
+     * it does not fit into memory.
      *
      * @param clock monotonic, in nanoseconds
      */
@@ -94,7 +103,7 @@ public final class ChunkSender {
         this.congestion = new CongestionWindow(limits.windowBytes());
     }
 
-    /** Where one other thread writes the snapshot. It may block. */
+    /** Returns the output stream to which a single other thread writes the snapshot. Writes may block. */
     public OutgoingSnapshot snapshot() {
         return snapshot;
     }
@@ -109,7 +118,7 @@ public final class ChunkSender {
         }
     }
 
-    /** The snapshot's writer has finished. It may have written nothing. */
+    /** Called when the snapshot is completely written. The snapshot may be empty. */
     public void snapshotWritten() {
         snapshotBytes = snapshot.finish();
         written = snapshotBytes;
@@ -119,64 +128,64 @@ public final class ChunkSender {
         }
     }
 
-    /** The stream has no snapshot, and begins with these records. */
+    /** Starts a stream that has no snapshot, and begins with the given log records. */
     public void beginWith(List<ByteBuffer> records) {
         tail.prepend(records);
         snapshotWritten();
     }
 
-    /** Whether the snapshot is written. */
+    /** Returns true if the snapshot is completely written. */
     public boolean isWritten() {
         return snapshotBytes != Chunk.UNKNOWN;
     }
 
-    /** Length of the snapshot; {@link Chunk#UNKNOWN} until it is written. */
+    /** Returns the length of the snapshot, or {@link Chunk#UNKNOWN} until it is completely written. */
     public long snapshotBytes() {
         return snapshotBytes;
     }
 
-    /** Appends to the tail. */
+    /** Appends a block to the log tail. */
     public void append(Block block) {
         broken |= !tail.append(block);
     }
 
-    /** Appends to the tail. */
+    /** Appends an encoded view to the log tail. */
     public void append(byte[] view) {
         broken |= !tail.append(view);
     }
 
-    /** Appends a record of another kind; see {@link LogTail}. */
+    /** Appends a record of the given kind to the log tail; see {@link LogTail} for the kinds. */
     public void append(int kind, byte[] body) {
         broken |= !tail.append(kind, body);
     }
 
-    /** The snapshot can't be written: the transfer must begin again. */
+    /** Marks the stream as broken because the snapshot can't be written. The transfer must then restart. */
     public void fail() {
         broken = true;
     }
 
     /**
-     * True if the tail has exceeded its bound or grown too long compared with the snapshot, or a spool can't be read:
-     * the transfer must begin again.
+     * Returns true if the transfer must restart, for example because the tail has exceeded its limit or grown too long
+     * compared with the snapshot, or because a spool can't be read.
      */
     public boolean isBroken() {
         return broken || isWritten() && tail.length() > limits.behindBytes() + TAIL_SHARE * snapshotBytes;
     }
 
-    /** The end of what can be sent now. */
+    /** Returns the offset up to which the stream is available for sending. */
     public long end() {
         return isWritten() ? snapshotBytes + tail.end() : written;
     }
 
-    /** The joiner confirms a part of the stream, and may need some of it again. */
+    /** Handles the joiner's acknowledgement of a part of the stream, which may include a retransmission request. */
     public void credit(Credit credit) {
         if (credit.received() > furthest || credit.processed() > credit.received() || credit.repeatFrom() > furthest) {
             return;
         }
         boolean isNew = credit.repeats() < followed || credit.repeats() > followed && credit.repeatFrom() < confirmed;
         if (isNew) {
-            // The joiner has begun again, and took an old answer for the one to its new request. It lacks what it
-            // confirmed before.
+            // The joiner has restarted its join, and has mistaken an old response for the answer to its new request. It
+            // no longer has the bytes that it acknowledged before.
             broken = true;
             return;
         }
@@ -197,7 +206,7 @@ public final class ChunkSender {
         }
     }
 
-    /** How much the log has grown since the stream began. */
+    /** Returns by how many bytes the log has grown since the stream began. */
     public long logBytes() {
         return tail.appendedBytes();
     }
@@ -207,17 +216,17 @@ public final class ChunkSender {
         return congestion.roundTripNanos();
     }
 
-    /** The offset up to which the joiner has received the stream. */
+    /** Returns the offset up to which the joiner has received the stream. */
     public long confirmed() {
         return confirmed;
     }
 
-    /** The offset up to which the joiner has restored or applied the stream. */
+    /** Returns the offset up to which the joiner has restored or applied the stream. */
     public long processed() {
         return processed;
     }
 
-    /** Sends what the windows allow. */
+    /** Sends as many chunks as the joiner's window and the congestion window allow. */
     public void pump() {
         if (isProbeDue) {
             sendTailProbe();
@@ -241,12 +250,15 @@ public final class ChunkSender {
         }
     }
 
-    /** No chunk has bytes of both the snapshot and the tail. */
+    /**
+     * Returns the end of the part that is being sent, either the snapshot or the tail. A chunk never contains bytes of
+     * both.
+     */
     private long partEnd() {
         return sent < written ? written : end();
     }
 
-    /** The next bytes to send; null if they have to be read from a spool first. */
+    /** Returns the next bytes to send, or null if they have to be read from a spool first. */
     private @Nullable ByteBuffer next(int most) {
         readAhead();
         ByteBuffer first = read.peek();
@@ -270,8 +282,8 @@ public final class ChunkSender {
     }
 
     /**
-     * Sends the current offset in an empty chunk while some bytes are unconfirmed: if a link broke and lost the last
-     * chunk, the joiner would not notice otherwise that something is missing. To be called periodically.
+     * Sends an empty chunk with the current offset while some bytes are unacknowledged. If a broken link has lost the
+     * last chunk, the joiner would otherwise not notice that anything is missing. To be called periodically.
      */
     public void sendTailProbe() {
         boolean isEmpty = isWritten() && end() == 0;
@@ -285,8 +297,8 @@ public final class ChunkSender {
     }
 
     /**
-     * Keeps a window's worth of a spool in memory, since each read needs a turn of the group's thread, and a busy one
-     * has few.
+     * Reads one congestion window ahead from a spool into memory. Each read has to wait for a turn of the group's
+     * thread, and a busy thread has few turns.
      */
     private void readAhead() {
         if (readAt != sent) {
@@ -306,7 +318,7 @@ public final class ChunkSender {
         }
     }
 
-    /** Reads about this many bytes; none if that fails. */
+    /** Reads about the given number of bytes from a spool. Returns an empty queue if the read fails. */
     private static Queue<ByteBuffer> read(LogTail.Stored from, long bytes) {
         Queue<ByteBuffer> pieces = new ArrayDeque<>();
         try {
@@ -335,7 +347,7 @@ public final class ChunkSender {
         pump();
     }
 
-    /** Releases everything. */
+    /** Ends the stream, and releases its memory and spools. */
     public void close() {
         closed = true;
         tail.close();

@@ -6,8 +6,9 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 
 /**
- * A snapshot on its way from the group's thread, which receives it, to the thread that restores it meanwhile. A read
- * waits for the next chunk. The caller limits how far the chunks run ahead of the reader.
+ * A pipe that carries a snapshot from the group's thread, which receives the chunks, to the thread that restores the
+ * snapshot concurrently. A read blocks until the next chunk has arrived. The caller has to limit how far the chunks run
+ * ahead of the reader.
  */
 final class IncomingSnapshot extends InputStream {
 
@@ -22,7 +23,7 @@ final class IncomingSnapshot extends InputStream {
     private volatile long consumed;
     private long reported;
 
-    /** @param progress called by the reader when it has made room */
+    /** @param progress called on the reader's thread when reading has freed buffer space */
     IncomingSnapshot(long capacityBytes, Runnable progress) {
         this.memory = new RingBuffer(capacityBytes);
         this.reportBytes = capacityBytes / REPORTS_PER_BUFFER;
@@ -31,7 +32,7 @@ final class IncomingSnapshot extends InputStream {
 
     // ---- the group's thread
 
-    /** Appends the remaining bytes of a buffer, which belong at this offset. */
+    /** Appends the remaining bytes of a buffer, which start at the given offset of the snapshot. */
     void append(long offset, ByteBuffer bytes) {
         long end = offset + bytes.remaining();
         memory.put(offset, bytes);
@@ -41,19 +42,19 @@ final class IncomingSnapshot extends InputStream {
         }
     }
 
-    /** Nothing follows. */
+    /** Marks the end of the snapshot. */
     synchronized void complete() {
         complete = true;
         notifyAll();
     }
 
-    /** Lets all further reads fail. */
+    /** Makes all further reads fail. */
     synchronized void abort() {
         aborted = true;
         notifyAll();
     }
 
-    /** How many bytes were read. */
+    /** Returns how many bytes the reader has consumed. */
     long consumed() {
         return consumed;
     }

@@ -5,14 +5,15 @@ import java.util.Map;
 import org.consort.host.kernel.submission.SubmissionPacer;
 
 /**
- * Decides how fast the log may grow, so that one joiner catches up. The limit is half of the joiner's speed. It begins
- * when the log has grown faster than that for a second. If the joiner needs seconds for the excess, the limit begins at
- * once, and is a quarter. Galera's flow control and QEMU's auto-converge work similarly. A joiner that makes no
- * progress limits nothing. Group's thread.
+ * Computes how fast the log may grow during a state transfer, so that one joiner can catch up. The limit is half of the
+ * joiner's processing speed, and takes effect when the log has grown faster than that for a second. If the joiner would
+ * need several seconds for the excess, the limit takes effect at once, and is a quarter of its speed. Galera's flow
+ * control and QEMU's auto-converge work similarly. A joiner that makes no progress imposes no limit. Runs on the
+ * group's thread.
  */
 public final class JoinThrottle {
 
-    /** No limit. */
+    /** The value that indicates that writes are not limited. */
     public static final long UNLIMITED = SubmissionPacer.UNLIMITED;
 
     private static final long SECOND = 1_000_000_000L;
@@ -24,7 +25,7 @@ public final class JoinThrottle {
 
     private final long minBytesPerSecond;
 
-    /** When each member that has written within the last second did so last, by its ordinal. */
+    /** The time of the latest write of each member that has written within the last second, by the member's ordinal. */
     private final Map<Integer, Long> writers = new HashMap<>();
 
     private long lastProcessed;
@@ -33,7 +34,7 @@ public final class JoinThrottle {
     private long bytesPerSecond;
     private int samples;
 
-    /** By how much the log has outgrown half of the joiner's work. */
+    /** The number of bytes by which the log's growth exceeds half of what the joiner has processed. */
     private long excessBytes;
 
     private long keptUpNanos;
@@ -48,7 +49,7 @@ public final class JoinThrottle {
         this.releaseNanos = nowNanos;
     }
 
-    /** A member has written to the log. */
+    /** Records that a member has written to the log, so that it gets a share of the limit. */
     public void wrote(int ordinal, long nowNanos) {
         writers.put(ordinal, nowNanos);
     }
@@ -82,8 +83,8 @@ public final class JoinThrottle {
             limit = UNLIMITED;
         } else if (excessBytes > 0 && isDue) {
             limit = Math.max(minBytesPerSecond, bytesPerSecond / (isFarBehind ? 4 : 2)) / Math.max(1, writers.size());
-            // The limit stays for a while after the joiner has caught up, or it would fall behind before it is
-            // admitted.
+            // The limit stays in effect for a while after the joiner has caught up. Otherwise the joiner would fall
+            // behind again before it is admitted.
             releaseNanos = nowNanos + SECOND;
         } else if (nowNanos >= releaseNanos) {
             limit = UNLIMITED;

@@ -16,56 +16,68 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The log after a snapshot, as bytes for a joiner, from the last confirmed offset on. It grows for as long as the
- * joiner is busy with the snapshot, so only the newest part stays in memory, and the rest goes to a spool. Group's
- * thread.
+ * Buffers the log entries that follow a snapshot, encoded as bytes, until the joiner has acknowledged them. The tail
+ * grows for as long as the joiner is busy with the snapshot, so only its newest part stays in memory, and the rest is
+ * moved to spools (temporary files). Runs on the group's thread.
  *
  * <p>Records are {@code [byte kind][int length][body]}; a block's body is {@code [int origin][int entries][bytes]}.
  */
 public final class LogTail {
 
-    /** A record of a block. */
+    /** The kind of record that contains a block. */
     public static final int BLOCK = 1;
-    /** A record of a view. */
+    /** The kind of record that contains a view. */
     public static final int VIEW = 2;
-    /** A record of the position that the joiner must have reached: {@code [long index][long digest]}. */
+    /**
+     * The kind of record that contains the log position that the joiner must have reached at this point: {@code [long
+     * index][long digest]}.
+     */
     public static final int POSITION = 3;
-    /** The last record for a node that replaces its log: the first record of its protocol. */
+    /**
+     * The kind of record that ends the stream for a node that replaces its log. It contains the first record for the
+     * new log of that node's protocol.
+     */
     public static final int CHECKPOINT = 4;
-    /** The entries after it were ordered in another term: {@code [long term]}. */
+    /**
+     * The kind of record that marks the start of a new term, in which the following entries were ordered: {@code [long
+     * term]}.
+     */
     public static final int TERM = 5;
 
-    /** Bytes before a record's body. */
+    /** The length of the header that precedes a record's body, in bytes. */
     public static final int HEADER = 1 + 4;
 
     private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
 
-    /** Records go to the spool once they fill this fraction of the memory that the tail may use. */
+    /** Records are moved to a spool once they exceed the tail's memory limit divided by this number. */
     private static final int MEMORY_SHARE = 8;
 
-    /** How many spools the largest possible tail fills. */
+    /** The number of spools into which a tail of the maximum size is split. */
     private static final int PARTS = 32;
 
     /**
-     * How much it may keep.
+     * The limits on the size of the tail.
      *
-     * @param bytes in all
-     * @param memoryBytes of them in memory, where most of them only wait for the spool
+     * @param bytes the limit for the whole tail
+     * @param memoryBytes the limit for the part in memory, most of which is only waiting to be written to a spool
      */
     public record Limits(long bytes, long memoryBytes) {}
 
     /** A position in a spool, and the executor that may read it. */
     record Stored(Executor executor, Source source, long offset) {}
 
-    /** Reads like {@link Spool#read}. */
+    /** Reads bytes from a spool, like {@link Spool#read}. */
     interface Source {
         byte[] read(long offset, int most) throws IOException;
     }
 
-    /** A spool that begins at this offset. */
+    /** A spool, and the offset in the tail at which it begins. */
     private record Part(Spool spool, long begin) {}
 
-    /** The executor that reads and writes spools, and a supplier of empty ones. */
+    /**
+     * The storage for data that does not fit into memory: the executor that reads and writes spools, and a supplier of
+     * empty spools.
+     */
     public record Overflow(Executor executor, Supplier<Spool> spools) {}
 
     private final Executor group;
@@ -95,8 +107,8 @@ public final class LogTail {
     }
 
     /**
-     * Begins an empty tail with records from a {@link RecentLog}. They are in memory anyway, so no limit applies to
-     * them.
+     * Starts an empty tail with records from a {@link RecentLog}. They are in memory anyway, so they don't count
+     * towards the limits.
      */
     public void prepend(List<ByteBuffer> pieces) {
         missed.addAll(pieces);
@@ -106,7 +118,7 @@ public final class LogTail {
         end = missedEnd;
     }
 
-    /** Appends a block; false if a bound is reached and the transfer has to begin again. */
+    /** Appends a block. Returns false if a limit is exceeded, so that the transfer has to restart. */
     public boolean append(Block block) {
         int body = 4 + 4 + block.length();
         ByteBuffer record = record(BLOCK, body);
@@ -115,7 +127,7 @@ public final class LogTail {
         return add(record.array());
     }
 
-    /** Appends a view. */
+    /** Appends an encoded view. Returns false if a limit is exceeded, so that the transfer has to restart. */
     public boolean append(byte[] view) {
         return add(record(VIEW, view.length).put(view).array());
     }
@@ -138,12 +150,13 @@ public final class LogTail {
         return !failed && end - begin <= limits.bytes() && end - memoryBegin <= limits.memoryBytes();
     }
 
-    /** Writes the records that are in memory to the spool, if there are many. */
+    /** Moves the records that are in memory to a spool, if they exceed the threshold. */
     private void spill() {
         if (spooling || failed || closed || end - memoryBegin <= limits.memoryBytes() / MEMORY_SHARE) {
             return;
         }
-        // In several spools, so that the part of a long tail that the joiner has already takes no space.
+        // The tail is split into several spools, so that the parts of a long tail that the joiner has already received
+        // can be deleted.
         if (spools.isEmpty() || memoryBegin - spools.getLast().begin() > limits.bytes() / PARTS) {
             spools.add(new Part(overflow.spools().get(), memoryBegin));
         }
@@ -179,7 +192,7 @@ public final class LogTail {
         }
     }
 
-    /** The joiner has everything below this offset. */
+    /** Releases the records below the given offset, which the joiner has acknowledged. */
     public void release(long offset) {
         while (!missed.isEmpty() && missedBegin + missed.getFirst().remaining() <= offset) {
             missedBegin += missed.removeFirst().remaining();
@@ -195,7 +208,7 @@ public final class LogTail {
         }
     }
 
-    /** Drops the spools that the joiner has completely. */
+    /** Deletes the spools that the joiner has acknowledged completely. */
     private void dropSpools() {
         while (!spools.isEmpty() && !spooling && begin >= endOfFirst()) {
             discard(spools.remove().spool());
@@ -213,22 +226,22 @@ public final class LogTail {
         overflow.executor().execute(() -> spool.discard());
     }
 
-    /** Where it ends, counted from the end of the snapshot. */
+    /** Returns the offset at which the tail ends, counted from the end of the snapshot. */
     public long end() {
         return end;
     }
 
-    /** How much was appended. */
+    /** Returns how many bytes were appended, not counting the records that the tail was started with. */
     long appendedBytes() {
         return end - missedEnd;
     }
 
-    /** How much the joiner has yet to confirm. */
+    /** Returns how many appended bytes the joiner has not acknowledged yet. */
     long length() {
         return end - begin;
     }
 
-    /** Where to read what is at this offset; null if it is in memory. */
+    /** Returns the position in a spool that holds the bytes at the given offset, or null if they are in memory. */
     @Nullable
     Stored stored(long offset) {
         for (Iterator<Part> last = spools.descendingIterator(); offset < memoryBegin && last.hasNext(); ) {
@@ -241,7 +254,8 @@ public final class LogTail {
     }
 
     /**
-     * Bytes in memory from an offset on that was not released; at least one, at most this many, unless it is the end.
+     * Returns a copy of the bytes at the given offset, which must be in memory and not yet released. The result has
+     * between 1 and {@code most} bytes, or none at the end of the tail.
      */
     public byte[] read(long offset, int most) {
         if (offset < missedEnd) {
@@ -278,7 +292,7 @@ public final class LogTail {
         throw new IllegalStateException("offset " + offset + " is beyond the missed records");
     }
 
-    /** Releases everything. */
+    /** Releases the tail's memory and deletes its spools. */
     void close() {
         closed = true;
         missed.clear();

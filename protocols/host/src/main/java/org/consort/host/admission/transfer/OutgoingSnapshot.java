@@ -11,21 +11,24 @@ import org.consort.host.base.runtime.Spool;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A snapshot on its way from the thread that writes it to the group's thread, which sends it meanwhile.
+ * A pipe that carries a snapshot from the thread that writes it to the group's thread, which sends it concurrently.
  *
- * <p>The bytes stay in memory until the joiner has them. When the memory is full, the writer waits. But a model keeps
- * old data for as long as its snapshot is open, so the writer waits only for a joiner that is fast. Otherwise it writes
- * the rest to a spool.
+ * <p>The bytes stay in memory until the joiner has acknowledged them. When the memory is full, the writer waits. But a
+ * model has to keep old data for as long as its snapshot is open, so the writer waits only for a fast joiner. For a
+ * slow joiner, it writes the rest to a spool (a temporary file).
  */
 public final class OutgoingSnapshot extends OutputStream {
 
-    /** Each byte allows the writer to wait this long. So a joiner has to take about 32 MiB/s. */
+    /**
+     * The waiting time that each written byte adds to the writer's budget. A joiner therefore has to receive about 32
+     * MiB/s to avoid the spool.
+     */
     private static final long WAIT_NANOS_PER_BYTE = 30;
 
     /**
      * How far the writer may run ahead of the joiner.
      *
-     * @param memoryBytes what is kept in memory
+     * @param memoryBytes the maximum number of bytes that are kept in memory
      * @param waitNanos the longest wait for a joiner that has been fast so far; 0 if the writer must not wait
      */
     public record Limits(long memoryBytes, long waitNanos) {}
@@ -36,7 +39,7 @@ public final class OutgoingSnapshot extends OutputStream {
     private final RingBuffer memory;
     private final Lock lock = new ReentrantLock();
     private final Condition room = lock.newCondition();
-    /** Held while the disk is used, so never by the group's thread. */
+    /** Guards the spool. It is held during disk I/O, so the group's thread must never acquire it. */
     private final Object spoolLock = new Object();
 
     private @Nullable Spool spool;
@@ -67,7 +70,8 @@ public final class OutgoingSnapshot extends OutputStream {
     @Override
     public void write(byte[] source, int offset, int length) throws IOException {
         for (int done = 0; done < length; ) {
-            // Published only when more follows, so that the last chunk can say that it is the last.
+            // Bytes are published only when more bytes follow, so that the last chunk can be marked as the end of the
+            // snapshot.
             if (written - available >= RingBuffer.PIECE_BYTES) {
                 available = written;
                 grown.run();
@@ -83,7 +87,10 @@ public final class OutgoingSnapshot extends OutputStream {
         }
     }
 
-    /** False if the joiner is too slow, or gone. */
+    /**
+     * Waits until the memory has room for the given number of bytes. Returns false if the joiner is too slow, or the
+     * transfer has ended.
+     */
     private boolean awaitRoom(int bytes) throws InterruptedIOException {
         allowedNanos = Math.min(limits.waitNanos(), allowedNanos + bytes * WAIT_NANOS_PER_BYTE);
         lock.lock();
@@ -122,30 +129,33 @@ public final class OutgoingSnapshot extends OutputStream {
         }
     }
 
-    /** Everything is written. Returns the length. */
+    /** Publishes the remaining bytes after the writer has finished, and returns the length of the snapshot. */
     long finish() {
         available = written;
         return written;
     }
 
-    /** Whether nobody needs the rest. Then a write fails. Any thread. */
+    /** Returns true if the snapshot is no longer needed, so that further writes fail. May be called from any thread. */
     public boolean isDiscarded() {
         return discarded;
     }
 
-    /** Whether a write has failed because the spool could not be written. Any thread. */
+    /** Returns true if a write has failed because the spool could not be written. May be called from any thread. */
     public boolean hasDiskFailed() {
         return diskFailed;
     }
 
     // ---- the group's thread
 
-    /** How many bytes were published. */
+    /** Returns how many bytes the writer has published for sending. */
     long available() {
         return available;
     }
 
-    /** Where to read what is at this published offset; null if it is in memory. */
+    /**
+     * Returns the position in the spool that holds the published bytes at the given offset, or null if they are in
+     * memory.
+     */
     LogTail.@Nullable Stored stored(long offset) {
         long begin = spoolBegin;
         return offset < begin ? null : new LogTail.Stored(overflow.executor(), this::readSpool, offset - begin);
@@ -157,21 +167,24 @@ public final class OutgoingSnapshot extends OutputStream {
         }
     }
 
-    /** Published bytes in memory: at least one, at most this many. They are valid until they are released. */
+    /**
+     * Returns between 1 and {@code most} published bytes from memory, starting at the given offset. The buffer is valid
+     * until these bytes are released.
+     */
     ByteBuffer read(long offset, long most) {
         return memory.view(offset, Math.min(most, spoolBegin - offset));
     }
 
-    /** The joiner has everything below this offset. */
+    /** Releases the bytes below the given offset, which the joiner has acknowledged. */
     void release(long offset) {
         released = offset;
-        // Not for every chunk: each wake-up costs a context switch.
+        // The writer is woken only when half of the memory is free, because each wake-up costs a context switch.
         if (available - offset <= limits.memoryBytes() / 2) {
             wakeWriter();
         }
     }
 
-    /** Releases memory and file, and stops the writer. */
+    /** Releases the memory, deletes the spool, and makes further writes fail. */
     void discard() {
         if (discarded) {
             return;

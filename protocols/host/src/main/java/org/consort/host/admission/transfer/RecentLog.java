@@ -11,13 +11,17 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The newest part of the log, in memory, for nodes that rejoin with their state. Its records are those of a
- * {@link LogTail}, each preceded by the position at which it is applied. Appending costs one copy. Under load, segments
- * are reused, so nothing is allocated. Group's thread.
+ * Keeps the newest part of the log in memory, so that a node that rejoins with its own state needs to receive only the
+ * entries that it has missed. The records have the format of a {@link LogTail}, and each is preceded by the log
+ * position at which it is applied. Appending costs one copy. Under load, segments are reused, so nothing is allocated.
+ * Runs on the group's thread.
  */
 public final class RecentLog {
 
-    /** Slightly less than 1 MiB, so that the array and its header fit one region of a G1 heap. */
+    /**
+     * The maximum size of a regular segment. It is slightly less than 1 MiB, so that the array and its header fit into
+     * one region of a G1 heap.
+     */
     private static final int SEGMENT_BYTES = (1 << 20) - 64;
 
     private static final int SMALLEST_SEGMENT_BYTES = 1 << 13;
@@ -25,14 +29,14 @@ public final class RecentLog {
     private static final int POSITION_BODY_BYTES = 2 * Long.BYTES;
     private static final int POSITION_BYTES = LogTail.HEADER + POSITION_BODY_BYTES;
 
-    /** Whole records. */
+    /** A buffer of consecutive records. A record never spans two segments. */
     private static final class Segment {
         final ByteBuffer bytes;
 
-        /** The last entry before its first record. */
+        /** The index of the last log entry before this segment's first record. */
         long index;
 
-        /** Whether a transfer may still read it. */
+        /** True if a state transfer may still read this segment, so that it must not be reused. */
         boolean isShared;
 
         Segment(int capacity) {
@@ -48,12 +52,12 @@ public final class RecentLog {
     private long lastIndex;
     private long lastDigest;
 
-    /** @param limitBytes the oldest records are dropped when it would use more memory */
+    /** @param limitBytes the memory limit; the oldest records are dropped to stay within it */
     public RecentLog(LongSupplier limitBytes) {
         this.limit = limitBytes;
     }
 
-    /** Drops all records and releases the memory. The next record follows this position. */
+    /** Drops all records and releases the memory. The next record that is appended follows the given log position. */
     public void restart(long index, long digest) {
         segments.clear();
         spare.clear();
@@ -61,7 +65,7 @@ public final class RecentLog {
         advance(index, digest);
     }
 
-    /** Appends a block, which leads to this position. */
+    /** Appends a block. The index and digest are the log position after the block. */
     public void append(Block block, long index, long digest) {
         int length = block.length();
         ByteBuffer to = record(LogTail.BLOCK, 2 * Integer.BYTES + length);
@@ -73,7 +77,7 @@ public final class RecentLog {
         advance(index, digest);
     }
 
-    /** Appends an encoded view, which leads to this position. */
+    /** Appends an encoded view. The index and digest are the log position after the view. */
     public void append(byte[] view, long index, long digest) {
         ByteBuffer to = record(LogTail.VIEW, view.length);
         if (to != null) {
@@ -87,7 +91,7 @@ public final class RecentLog {
         lastDigest = digest;
     }
 
-    /** Begins a record, and returns the buffer for its body; null if the record exceeds the limit. */
+    /** Begins a record, and returns the buffer for its body, or null if the record is larger than the memory limit. */
     private @Nullable ByteBuffer record(int kind, int bodyBytes) {
         int needed = POSITION_BYTES + LogTail.HEADER + bodyBytes;
         Segment last = segments.peekLast();
@@ -141,8 +145,8 @@ public final class RecentLog {
     }
 
     /**
-     * Drops the segments that have no entry after this one. To be called periodically: it also releases memory that is
-     * no longer used.
+     * Drops the segments that contain no entry after the given index. To be called periodically, because it also
+     * gradually releases unused spare segments.
      */
     public void trim(long index) {
         for (int unused = (spare.size() + 7) / 8; unused > 0; unused--) {
@@ -160,18 +164,20 @@ public final class RecentLog {
         return second == null ? lastIndex : second.index;
     }
 
-    /** The index of the oldest position that it can continue from. */
+    /** Returns the index of the oldest log position after which all records are still available. */
     public long firstIndex() {
         Segment first = segments.peek();
         return first == null ? lastIndex : first.index;
     }
 
-    /** The memory that its records use, in bytes. */
+    /** Returns the memory that the segments with records use, in bytes. */
     public long heldBytes() {
         return heldBytes;
     }
 
-    /** Whether the log went through this position, and all records after it are here. */
+    /**
+     * Returns true if the given position is part of this log's history, and all records after it are still available.
+     */
     public boolean contains(long index, long digest) {
         if (index == lastIndex) {
             return digest == lastDigest;
@@ -181,8 +187,8 @@ public final class RecentLog {
     }
 
     /**
-     * The records after a position that it {@linkplain #contains contains}, followed by the last position. They are not
-     * copied, and do not change.
+     * Returns the records after a position that this log {@linkplain #contains contains}, followed by a record of the
+     * final position. The records are not copied, and do not change afterwards.
      */
     public List<ByteBuffer> after(long index, long digest) {
         List<ByteBuffer> pieces = new ArrayList<>();

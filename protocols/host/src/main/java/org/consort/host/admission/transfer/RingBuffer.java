@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consort.host.base.network.CongestionWindow;
 
 /**
- * The most recent bytes of a stream, addressed by their offset in the stream. Memory is allocated when it is first
- * used, so a short stream needs little. One thread may write while another reads. The caller decides which offsets are
- * valid, and publishes them.
+ * A ring buffer that holds the most recent bytes of a stream, addressed by their offset in the stream. Memory is
+ * allocated on first use, so a short stream needs little. One thread may write while another reads. The caller has to
+ * track which offsets are valid, and to publish them safely to the reader.
  */
 final class RingBuffer {
 
@@ -17,7 +17,10 @@ final class RingBuffer {
     private final Map<Long, byte[]> pieces = new ConcurrentHashMap<>();
     private final long count;
 
-    /** A byte stays readable at least until this many later ones are written. */
+    /**
+     * Creates a buffer in which a byte stays readable at least until {@code capacityBytes} later bytes have been
+     * written.
+     */
     RingBuffer(long capacityBytes) {
         this.count = capacityBytes / PIECE_BYTES + 1;
     }
@@ -31,7 +34,10 @@ final class RingBuffer {
         }
     }
 
-    /** The bytes from an offset on, without a copy: at most this many, and fewer where a piece ends. */
+    /**
+     * Returns a view of the bytes from the given offset on, without copying. It has {@code most} bytes, or fewer if it
+     * reaches the end of one of the underlying arrays.
+     */
     ByteBuffer view(long offset, long most) {
         byte[] piece = pieces.computeIfAbsent(offset / PIECE_BYTES % count, number -> new byte[PIECE_BYTES]);
         int in = (int) (offset % PIECE_BYTES);

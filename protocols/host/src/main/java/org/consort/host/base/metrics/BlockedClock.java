@@ -3,8 +3,8 @@ package org.consort.host.base.metrics;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Adds up the time for which this node was in the group while the group was blocked, across incarnations. Written on
- * the group's thread, read on any.
+ * Accumulates the time that this node has spent in the group while the group was blocked, across incarnations. Written
+ * on the group's thread, and read on any thread.
  */
 public final class BlockedClock {
 
@@ -12,7 +12,7 @@ public final class BlockedClock {
     private final AtomicLong pastNanos = new AtomicLong();
     private volatile boolean blocked;
 
-    /** The group is blocked from now on, or no longer. */
+    /** Records whether the group is blocked from now on. */
     public void setBlocked(boolean to, long nowNanos) {
         if (to == blocked) {
             return;

@@ -8,9 +8,12 @@ import java.util.function.LongSupplier;
 import org.consort.Group.Condition;
 import org.consort.Group.Condition.Kind;
 
-/** The conditions that the parts of one member have raised. They end with the member. Group's thread. */
+/**
+ * Collects the status conditions that the components of one member have raised, such as warnings for the operator. The
+ * conditions end with the member. Runs on the group's thread.
+ */
 public final class Conditions {
-    /** For how long something that is normal for a moment must last to be reported. */
+    /** How long a situation that is normal when it is brief must last before it is reported. */
     private static final long LASTING_NANOS = 2_000_000_000L;
 
     private final List<Source> sources = new ArrayList<>();
@@ -23,7 +26,10 @@ public final class Conditions {
         this.onChange = onChange;
     }
 
-    /** Creates a condition that is not raised yet. Several parts may have one of the same kind. */
+    /**
+     * Creates a source through which a component raises and clears one condition. The condition is initially cleared.
+     * Several components may each have a source of the same kind.
+     */
     public Source source(Kind kind) {
         Source source = new Source(kind);
         sources.add(source);
@@ -31,7 +37,7 @@ public final class Conditions {
         return source;
     }
 
-    /** The message of the first raised condition of this kind; empty if there is none. */
+    /** Returns the message of the first raised condition of the given kind, or an empty string if there is none. */
     public String message(Kind kind) {
         return raised().stream()
                 .filter(condition -> condition.kind() == kind)
@@ -47,7 +53,7 @@ public final class Conditions {
                 .toList();
     }
 
-    /** One part's condition of one kind. */
+    /** The handle through which one component raises and clears a condition of one kind. */
     public final class Source {
         private final Kind kind;
         private String message = "";
@@ -83,7 +89,7 @@ public final class Conditions {
             return !message.isEmpty();
         }
 
-        /** Empty unless the condition is raised. */
+        /** Returns the condition's message, or an empty string if the condition is not raised. */
         public String message() {
             return message;
         }

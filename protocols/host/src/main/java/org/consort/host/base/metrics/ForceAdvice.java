@@ -5,19 +5,21 @@ import java.util.TreeMap;
 import org.consort.ProtocolStack;
 
 /**
- * The texts that tell an operator what to do about a blocked group. Forcing can lose data, so it comes last.
+ * Builds the messages that advise an operator on a blocked group. Forcing the group can lose data, so it is suggested
+ * last.
  *
  * @param group the group's name
  * @param stack the group's current stack
  */
 public record ForceAdvice(String group, ProtocolStack stack) {
 
-    /** The first step for every group that waits for nodes. */
+    /** The first advice to the operator of any group that is waiting for missing nodes. */
     public static final String BRING_BACK =
             "Bring the missing nodes back first: start them with their data directories, or repair the network";
 
     /**
-     * What an operator can do about the nodes that this one waits for, and what forcing the group may lose.
+     * Returns advice on what an operator can do about the nodes that this node is waiting for, and on what may be lost
+     * by forcing the group.
      *
      * @param forgetful nodes that have returned without their files
      * @param unheard nodes outside the view that may have the group's state
@@ -36,7 +38,7 @@ public record ForceAdvice(String group, ProtocolStack stack) {
                 + " nodes, and any data that only the missing nodes have is lost";
     }
 
-    /** The command that restarts the group's current protocol. */
+    /** Returns the shell command that forces the group to continue with its current protocol and settings. */
     public String command() {
         StringBuilder words = new StringBuilder(stack.protocol());
         new TreeMap<>(stack.settings())

@@ -8,12 +8,12 @@ import org.consort.Statistics;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A group's counters at this node, across incarnations. Written on whichever thread counts, read on any: a value may be
- * slightly old.
+ * The counters and histograms of one group at this node, across incarnations. They are updated by whichever thread
+ * observes an event, and may be read from any thread. A value that is read may be slightly stale.
  */
 public final class GroupCounters {
 
-    /** What is counted; the names are those of the statistics. */
+    /** The events and quantities that are counted. The names of the statistics are derived from these constants. */
     public enum Count {
         BLOCKS,
         ENTRIES,
@@ -29,28 +29,31 @@ public final class GroupCounters {
         COMPLAINTS,
         TRANSFERS_SENT,
         TRANSFERS_RECEIVED,
-        /** The transfers that had only the entries that the joiner had missed. The two counts above include them. */
+        /**
+         * Incremental transfers, which contained only the entries that the joiner had missed. They are also counted in
+         * {@code TRANSFERS_SENT} and {@code TRANSFERS_RECEIVED}.
+         */
         TRANSFERS_INCREMENTAL_SENT,
         TRANSFERS_INCREMENTAL_RECEIVED,
-        /** Bytes of group state, and of the log after it, that went to joiners. */
+        /** Bytes of snapshots and subsequent log entries that were sent to joiners. */
         TRANSFER_SENT_BYTES,
-        /** Bytes of group state, and of the log after it, that came from sponsors. */
+        /** Bytes of snapshots and subsequent log entries that were received from sponsors. */
         TRANSFER_RECEIVED_BYTES,
-        /** How often this member began to limit the group's writes for a joiner. */
+        /** How often this member began to throttle the group's writes so that a joiner could catch up. */
         TRANSFER_THROTTLES,
         /** How often the member that orders the log has changed. */
         LEADER_CHANGES,
         REJOINS,
-        /** How often an exception of its protocol ended this node's member. */
+        /** How often this node's member ended because its protocol threw an exception. */
         PROTOCOL_FAILURES,
-        /** Members that models ejected, this one or others. */
+        /** How often a model has ejected a member, whether this member or another one. */
         EJECTIONS,
         DIVERGENCES,
         SLOW_NOTICES,
         PAUSES_OWN,
         STACK_CHANGES,
         FORCED,
-        /** Requests for a read point; one request serves all reads that wait at the time. */
+        /** Requests for a read point. One request serves all reads that are waiting at the time. */
         READS_ASKED;
 
         String label() {
@@ -87,20 +90,20 @@ public final class GroupCounters {
     private @Nullable MemberId leader;
     private final AtomicLongArray values = new AtomicLongArray(Count.values().length);
 
-    /** How long changes of the stack interrupted deliveries. */
+    /** Returns the histogram of how long stack changes interrupted deliveries. */
     public LatencyHistogram pauses() {
         return pauses;
     }
 
     /**
-     * The time from a submission of this member to its delivery here: for each block, that of the submission that
-     * waited longest.
+     * Returns the histogram of the time from a submission by this member to its local delivery. Each block contributes
+     * one value, for the submission that waited longest.
      */
     public LatencyHistogram latencies() {
         return latencies;
     }
 
-    /** How long the disk took to make records stable. */
+    /** Returns the histogram of how long each fsync took. */
     public LatencyHistogram fsyncs() {
         return fsyncs;
     }
@@ -119,12 +122,15 @@ public final class GroupCounters {
         values.setRelease(count.ordinal(), value);
     }
 
-    /** Any thread. */
+    /** Returns the current value of a counter. May be called from any thread. */
     public long get(Count count) {
         return values.get(count.ordinal());
     }
 
-    /** Counts a change of the member that orders the log. Group's thread. */
+    /**
+     * Records which member currently orders the log, and counts a leader change if it differs from the previous one.
+     * Must be called on the group's thread.
+     */
     public void leader(MemberId now) {
         if (!now.equals(leader)) {
             add(Count.LEADER_CHANGES, leader == null ? 0 : 1);
@@ -132,14 +138,16 @@ public final class GroupCounters {
         }
     }
 
-    /** A block was delivered here. Group's thread. */
+    /** Counts a block that this member has delivered. Must be called on the group's thread. */
     public void delivered(int entries, int bytes) {
         addAsSingleWriter(Count.BLOCKS, 1);
         addAsSingleWriter(Count.ENTRIES, entries);
         addAsSingleWriter(Count.BYTES, bytes);
     }
 
-    /** For values that one thread alone writes: no locked instruction. */
+    /**
+     * Adds to a counter that only one thread writes, which avoids the cost of an atomic read-modify-write instruction.
+     */
     private void addAsSingleWriter(Count count, long by) {
         values.setRelease(count.ordinal(), values.getPlain(count.ordinal()) + by);
     }

@@ -58,7 +58,7 @@ public final class LatencyHistogram {
         maxNanos = Math.max(maxNanos, nanos);
     }
 
-    /** The number of values that were added. */
+    /** Returns the number of values that were added. */
     public long count() {
         long count = 0;
         for (int bucket = 0; bucket < buckets.length(); bucket++) {
@@ -67,14 +67,14 @@ public final class LatencyHistogram {
         return count;
     }
 
-    /** The latest value; 0 if none is kept. */
+    /** Returns the latest value, or 0 if no value is kept. */
     public synchronized long lastMicros() {
         return kept == 0 ? 0 : latestNanos[(int) ((kept - 1) % latestNanos.length)] / 1000;
     }
 
     /**
-     * Puts {@code NAME.histogram} and {@code NAME.sum.us}. If values are kept, also puts the last, the percentiles and
-     * the maximum.
+     * Adds the statistics {@code NAME.histogram} and {@code NAME.sum.us}. If values are kept, also adds the latest
+     * value, the percentiles and the maximum.
      */
     void describe(String name, Statistics.Builder into) {
         List<Long> counts =

@@ -14,7 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The conditions that one state machine has raised. The cost of a change does not depend on their number. Any thread.
+ * Holds the status conditions that one state machine has raised, and logs them. The cost of a change does not depend on
+ * the number of conditions. May be called from any thread.
  */
 public final class ModelConditions {
 
@@ -29,7 +30,7 @@ public final class ModelConditions {
     private final Runnable onChange;
     private final Map<String, Kind> kinds = new HashMap<>();
 
-    /** The messages of each kind by their key, the oldest first. */
+    /** For each kind, the messages of the raised conditions by key, oldest first. */
     private final Map<Kind, Map<String, String>> messages = new EnumMap<>(Kind.class);
 
     private volatile List<Condition> shown = List.of();
@@ -45,7 +46,10 @@ public final class ModelConditions {
         this.onChange = onChange;
     }
 
-    /** The first few conditions of each kind, and one condition that counts the others of that kind. */
+    /**
+     * Returns the conditions to show in the group's status: the first few of each kind, and one more that states how
+     * many of that kind were omitted.
+     */
     public List<Condition> shown() {
         return shown;
     }
@@ -112,7 +116,7 @@ public final class ModelConditions {
         LOG.error("CONSORT-H127 group={} model={} omitted={} {}", group, model, omittedBefore, what, cause);
     }
 
-    /** The state machine is gone: its conditions end, and it can't raise any more. */
+    /** Clears all conditions and ignores any that are raised later. Called when the state machine has stopped. */
     public void close() {
         int ended;
         synchronized (this) {
@@ -132,7 +136,7 @@ public final class ModelConditions {
         return messages.computeIfAbsent(kind, absent -> new LinkedHashMap<>());
     }
 
-    /** Returns true if the shown conditions have changed. */
+    /** Recomputes the shown conditions, and returns true if they have changed. */
     private boolean summarize() {
         List<Condition> next = new ArrayList<>();
         messages.forEach((kind, byKey) -> {

@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Measures for how long a change of the stack interrupts this member's deliveries: the longest time between two
- * consecutive blocks, from the proposal to the first block of the new epoch. There is such a block even if nobody
- * submits anything, since the host of every member submits one. Group's thread.
+ * Measures how long a stack change interrupts this member's deliveries. The pause is the longest time between two
+ * consecutive blocks, from the proposal to the first block of the new epoch. That block exists even if no application
+ * submits anything, because the host of every member submits one. Runs on the group's thread.
  */
 public final class PauseMeter {
 
@@ -27,13 +27,13 @@ public final class PauseMeter {
     private long lastNanos;
     private long longestNanos;
 
-    /** @param measured gets each change with the length of its pause in nanoseconds, on the group's thread */
+    /** @param measured receives each change with the length of its pause in nanoseconds, on the group's thread */
     public PauseMeter(String group, ObjLongConsumer<Change> measured) {
         this.group = group;
         this.measured = measured;
     }
 
-    /** A proposal was delivered. */
+    /** Starts measuring. Called when a proposal to change the stack is delivered. */
     public void proposed(long nowNanos) {
         if (!watching) {
             watching = true;
@@ -42,28 +42,31 @@ public final class PauseMeter {
         }
     }
 
-    /** A proposal was refused or dropped. */
+    /** Stops measuring because a proposal was refused or dropped, unless an earlier change is still being measured. */
     public void abandoned() {
         watching = made.isPresent();
     }
 
-    /** The new epoch has started here, and none of its blocks was delivered yet. */
+    /** Records that the new epoch has started at this member. The measurement ends with the epoch's first block. */
     public void changed(Change change) {
         made = Optional.of(change);
         warned = false;
     }
 
-    /** Whether {@link #delivered} has to be called. */
+    /** Returns true while a pause is being measured, so that {@link #delivered} has to be called for each block. */
     public boolean isWatching() {
         return watching;
     }
 
-    /** Whether an epoch has started and nothing was delivered for a long time since. */
+    /** Returns true if a new epoch has started, and nothing has been delivered for a long time. */
     public boolean isPaused() {
         return made.isPresent() && warned;
     }
 
-    /** A block is about to be delivered. */
+    /**
+     * Updates the measurement before a block is delivered. At the first block of the new epoch, reports and logs the
+     * pause.
+     */
     public void delivered(long nowNanos) {
         longestNanos = Math.max(longestNanos, nowNanos - lastNanos);
         lastNanos = nowNanos;
@@ -75,7 +78,10 @@ public final class PauseMeter {
         }
     }
 
-    /** Logs a change even if nothing can be delivered after it. */
+    /**
+     * Logs a stack change after a second without deliveries, so that it is logged even if the new stack never delivers
+     * a block.
+     */
     public void tick(long nowNanos) {
         if (made.isPresent() && !warned && nowNanos - lastNanos > LONG_NANOS) {
             warned = true;

@@ -8,11 +8,11 @@ import java.util.function.LongSupplier;
 import org.consort.host.base.runtime.Disk;
 
 /**
- * A disk whose fsyncs are timed.
+ * A wrapper around a disk that measures the duration of each fsync.
  *
- * @param disk does the work
- * @param clock nanoseconds, on any thread
- * @param fsyncs gets how long each took
+ * @param disk the disk to which all calls are delegated
+ * @param clock supplies the time in nanoseconds, on any thread
+ * @param fsyncs receives the duration of each fsync
  */
 public record TimedDisk(Disk disk, LongSupplier clock, LatencyHistogram fsyncs) implements Disk {
 

@@ -1,18 +1,19 @@
 package org.consort.host.base.network;
 
 /**
- * How many bytes of a state transfer, or of direct messages, may be in the network. The transfer shares its path with
- * heartbeats and protocol frames, which wait behind whatever it has queued. So the window is what the path delivers in
- * one round trip plus 25 ms. It follows the delay, as in TCP Vegas.
+ * Limits how many bytes of a state transfer, or of direct messages, may be in flight in the network. The transfer
+ * shares its network path with heartbeats and protocol frames, which wait behind whatever it has queued. So the window
+ * is the amount that the path delivers in one round trip plus 25 ms. It adapts to the measured delay, as in TCP Vegas.
  *
- * <p>One chunk at a time is timed. A single late answer does not shrink the window, because a process may just have
- * paused. Only a queue that stands for a whole interval does, as in CoDel.
+ * <p>The round trip of one chunk at a time is measured. A single late acknowledgement does not shrink the window,
+ * because a process may merely have paused. The window shrinks only if the queueing delay persists for a whole
+ * interval, as in CoDel.
  *
- * <p>A transfer that gives way to a busy group never catches up with it. So it may queue for 100 ms while it is less
- * than twice as fast as the log grows. Group's thread.
+ * <p>A transfer that always backs off in favour of a busy group would never catch up with it. So the transfer may cause
+ * 100 ms of queueing delay while it is less than twice as fast as the log grows. Runs on the group's thread.
  */
 public final class CongestionWindow {
-    /** No chunk is larger. */
+    /** The maximum size of a chunk. */
     public static final int CHUNK_LIMIT_BYTES = 1 << 16;
 
     private static final long MIN_BYTES = 1 << 14;
@@ -44,20 +45,27 @@ public final class CongestionWindow {
         return bytes;
     }
 
-    /** The path's round trip without this transfer's queue; 0 if it is not known yet. */
+    /**
+     * Returns the round-trip time of the network path without this transfer's queueing delay, or 0 if it is not known
+     * yet.
+     */
     public long roundTripNanos() {
         return baseNanos == NONE ? 0 : baseNanos;
     }
 
-    /** The size of a chunk: a link sends nothing else until a whole one is out. */
+    /**
+     * Returns the size to use for a chunk. It is a fraction of the window, because a link can't send any other frame
+     * until the whole chunk has been sent.
+     */
     public int chunkBytes() {
         return (int) Math.min(CHUNK_LIMIT_BYTES, Long.highestOneBit(Math.max(FIRST_BYTES, bytes) / CHUNKS));
     }
 
     /**
-     * The stream was sent up to an offset, and this many bytes are in the network now.
+     * Records that the stream was sent up to the given offset, and starts timing this chunk unless another chunk is
+     * being timed.
      *
-     * @param logBytes how much the group has ordered since the transfer began
+     * @param logBytes how many bytes the group has ordered since the transfer began
      */
     public void sent(long offset, long inFlightBytes, long logBytes, long nowNanos) {
         if (timedOffset == NONE) {
@@ -68,17 +76,26 @@ public final class CongestionWindow {
         }
     }
 
-    /** Whether the timed chunk is so late that the path has probably become much slower. */
+    /**
+     * Returns true if the acknowledgement of the timed chunk is so late that the network path has probably become much
+     * slower.
+     */
     public boolean isOverdue(long nowNanos) {
         return timedOffset != NONE && baseNanos != NONE && nowNanos - timedNanos > 2 * baseNanos + INTERVAL_NANOS;
     }
 
-    /** Chunks were lost, so the answer to the timed one says nothing about the path. */
+    /**
+     * Cancels the current measurement after chunks were lost, because the acknowledgement of the timed chunk would no
+     * longer reflect the path's delay.
+     */
     public void lost() {
         timedOffset = NONE;
     }
 
-    /** The other end has received everything below an offset. */
+    /**
+     * Records that the receiver has acknowledged everything below the given offset. If that includes the timed chunk,
+     * adjusts the window to its round-trip time.
+     */
     public void received(long offset, long logBytes, long nowNanos) {
         if (offset < timedOffset) {
             return;
@@ -87,7 +104,8 @@ public final class CongestionWindow {
         long tripNanos = Math.max(1, nowNanos - timedNanos);
         baseNanos = Math.min(baseNanos, tripNanos);
         long queueNanos = 2 * (logBytes - timedLogBytes) > timedBytes ? BUSY_QUEUE_NANOS : QUEUE_NANOS;
-        // A quarter more, or the window would grow too slowly over a long distance.
+        // Allows an extra quarter of the round-trip time, because the window would otherwise grow too slowly on a
+        // high-latency path.
         long allowedNanos = baseNanos + baseNanos / 4 + queueNanos;
         long fittingBytes = (long) ((double) timedBytes * allowedNanos / tripNanos);
         if (tripNanos <= allowedNanos) {
@@ -110,7 +128,8 @@ public final class CongestionWindow {
         if (nowNanos - lateSinceNanos >= INTERVAL_NANOS) {
             lateSinceNanos = NONE;
             if (bytes == MIN_BYTES) {
-                // Others cause this delay. Giving way any longer would starve the transfer.
+                // The window is already at its minimum, so other traffic causes this delay. It becomes the new
+                // baseline, because backing off any longer would starve the transfer.
                 baseNanos = lateTripNanos;
             }
             bytes = Math.max(MIN_BYTES, Math.min(bytes, lateBytes));

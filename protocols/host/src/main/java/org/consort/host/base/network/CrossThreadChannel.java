@@ -13,11 +13,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A channel whose thread may differ from the member's. Then frames and events in both directions are copied and handed
- * over as tasks, so that two threads never share a slab; both directions are bounded. While the member is on the
- * channel's thread, from {@link #enterThread} to {@link #leaveThread}, everything is passed on directly.
+ * A wrapper that lets a member use a channel that runs on a different thread than the member. Frames and events in both
+ * directions are then copied and handed over as tasks, so that two threads never share a slab; both directions are
+ * bounded. While the member runs on the channel's thread, from {@link #enterThread} to {@link #leaveThread}, everything
+ * is passed on directly.
  *
- * <p>Called on the member's thread; {@link CrossThreadHandler} is its other half.
+ * <p>This class is called on the member's thread. {@link CrossThreadHandler} is its counterpart on the channel's
+ * thread.
  */
 public final class CrossThreadChannel implements Channel {
 
@@ -26,7 +28,10 @@ public final class CrossThreadChannel implements Channel {
     private final Channel delegate;
     private final CrossThreadHandler handler;
     private boolean direct;
-    /** Runs the member's calls on the channel's thread. Created with the first call that has to cross. */
+    /**
+     * The executor that runs the member's calls on the channel's thread. It is created for the first call that has to
+     * cross threads.
+     */
     private @Nullable MemberExecutor calls;
 
     /** @param direct whether the member is on the channel's thread */
@@ -37,8 +42,8 @@ public final class CrossThreadChannel implements Channel {
     }
 
     /**
-     * The member is on this channel's thread now. Its calls that still wait run first, so that no later frame overtakes
-     * them.
+     * Switches to direct calls, because the member now runs on this channel's thread. The member's queued calls run
+     * first, so that no later frame overtakes them.
      */
     public void enterThread() {
         if (calls != null) {
@@ -49,10 +54,10 @@ public final class CrossThreadChannel implements Channel {
     }
 
     /**
-     * The member is about to leave this channel's thread. From now on, its calls are handed over as tasks, even those
-     * that it still makes on this thread.
+     * Switches to queued calls, because the member is about to leave this channel's thread. From now on, the member's
+     * calls are handed over as tasks, even those that it still makes on this thread.
      *
-     * @return completes on this thread when the two threads no longer share anything
+     * @return a future that completes on this thread when the two threads no longer share any slab
      */
     public CompletableFuture<Void> leaveThread(MemberExecutor executor) {
         direct = false;
@@ -110,7 +115,7 @@ public final class CrossThreadChannel implements Channel {
         }
         if (!queue.hasRoom()) {
             queue.isFull = true;
-            // The queue may have got room just before this flag was visible.
+            // Checks again, because the other thread may have drained the queue just before it could see the flag.
             if (!queue.hasRoom()) {
                 return Offer.BUSY;
             }

@@ -17,26 +17,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The half of a {@link CrossThreadChannel} that is on the channel's thread: hands incoming frames and events to the
- * member as tasks, in order, and sends what the member hands over. Once the member is on this thread, it only forwards
- * calls. Those that follow a death then use no lambda, since linking one would delay the survivors.
+ * The counterpart of a {@link CrossThreadChannel} that runs on the channel's thread. It hands incoming frames and
+ * events to the member as tasks, in order, and sends the frames that the member has queued. While the member runs on
+ * this thread, it only forwards calls. The calls that report a peer's death then avoid lambdas, because linking a
+ * lambda on first use would delay the failover.
  */
 public final class CrossThreadHandler implements ChannelHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(CrossThreadHandler.class);
 
-    /** Limit for the bytes on their way from the member to one link. */
+    /** The limit for the bytes that the member has queued for one link. */
     private static final long LINK_LIMIT_BYTES = 4 << 20;
 
     /**
-     * Limit for the bytes that wait for the member's thread. Protocols bound what is in flight to a member; more means
-     * that the member's thread does not run.
+     * The limit for the received bytes that are waiting for the member's thread. Protocols bound the data in flight to
+     * a member, so exceeding this limit means that the member's thread is not running.
      */
     private static final long HANDED_LIMIT_BYTES = 128 << 20;
 
     /**
-     * The outgoing link to a peer as the member knows it: a new one each time the link comes up, so that nothing meant
-     * for an earlier link goes over a later one.
+     * The member's view of the outgoing link to a peer, which counts the queued bytes. A new instance is created each
+     * time the link comes up, so that a frame meant for an earlier link is never sent over a later one.
      */
     static final class LinkQueue {
         final AtomicLong waitingBytes = new AtomicLong();
@@ -52,10 +53,10 @@ public final class CrossThreadHandler implements ChannelHandler {
         }
     }
 
-    /** A frame for a link. */
+    /** A copied frame, and the link that it was queued for. */
     record QueuedFrame(LinkQueue queue, ByteBuffer bytes) {}
 
-    /** Only the member's thread uses it. */
+    /** The queue of each outgoing link that is up. Only the member's thread uses this map. */
     final Map<MemberId, LinkQueue> queues = new HashMap<>();
 
     private final ChannelHandler handler;
@@ -68,27 +69,30 @@ public final class CrossThreadHandler implements ChannelHandler {
     private boolean overrun;
     private long lastNumber;
 
-    /** For a member that starts on this channel's thread. */
+    /** Creates a handler for a member that starts on this channel's thread. */
     public CrossThreadHandler(ChannelHandler handler) {
         this.handler = handler;
     }
 
     /**
-     * For a member on another thread.
+     * Creates a handler for a member that runs on another thread.
      *
-     * @param handler called on the executor's thread; its first call brings the {@link CrossThreadChannel}
+     * @param handler is called on the executor's thread; its first call passes it the {@link CrossThreadChannel}
      */
     public CrossThreadHandler(ChannelHandler handler, MemberExecutor executor) {
         this.handler = handler;
         this.executor = executor;
     }
 
-    /** The member is on this thread from now on, and has processed everything that was handed over. */
+    /**
+     * Switches to direct calls. The member must be running on this thread now, and must have processed all tasks that
+     * were handed over to it.
+     */
     void enterThread() {
         executor = null;
     }
 
-    /** The member leaves this thread. */
+    /** Switches to handing events over to the given executor, because the member is leaving this thread. */
     void leaveThread(MemberExecutor to) {
         executor = to;
         queues.clear();
@@ -141,7 +145,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         handler.linkDown(peer, why);
     }
 
-    /** Sends nothing to a peer until a link to it is up again. */
+    /** Discards the pending frames for a peer, and drops further frames until a link to it is up again. */
     void forget(MemberId peer) {
         numbers.remove(peer);
         pendingFrames.remove(peer);
@@ -171,7 +175,7 @@ public final class CrossThreadHandler implements ChannelHandler {
                     ByteBuffer.allocate(length).put(slab.slice(offset, length)).flip();
             dispatch(() -> handed(from, copy));
         } else if (!overrun) {
-            // A missing frame breaks the order, so nothing may follow it.
+            // Dropping a frame would leave a gap in the link's frames, so no later frame may be delivered either.
             overrun = true;
             to.execute(() -> {
                 throw new IllegalStateException("more than " + HANDED_LIMIT_BYTES
@@ -213,12 +217,15 @@ public final class CrossThreadHandler implements ChannelHandler {
         }
     }
 
-    /** True if frames for a peer are waiting that were handed over before the member came to this thread. */
+    /** Returns true if frames for the peer are still pending that the member queued before it moved to this thread. */
     boolean hasQueuedFrames(MemberId peer) {
         return !pendingFrames.isEmpty() && pendingFrames.containsKey(peer);
     }
 
-    /** Sends a frame that the member has handed over. */
+    /**
+     * Sends a frame that the member has queued, or keeps it while the link is busy. Drops the frame if its link has
+     * gone down since.
+     */
     void send(MemberId to, QueuedFrame queued) {
         Long number = numbers.get(to);
         if (number == null || number != queued.queue().number) {
@@ -286,7 +293,7 @@ public final class CrossThreadHandler implements ChannelHandler {
         dispatch(() -> handler.deadline(nowNanos));
     }
 
-    /** Not handed over, because the member's thread may be the lost one. */
+    /** Notifies the member directly and not through a task, because the lost thread may be the member's own. */
     @Override
     public void threadLost() {
         handler.threadLost();

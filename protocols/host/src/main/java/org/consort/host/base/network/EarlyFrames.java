@@ -5,12 +5,12 @@ import java.util.List;
 import org.consort.spi.Slab;
 
 /**
- * Protocol frames that arrived before this member has started the instance of their epoch: their sender is ahead.
- * Group's thread.
+ * A bounded buffer for protocol frames that arrive before this member has started the protocol instance of their epoch.
+ * That happens when their sender is ahead of this member. Runs on the group's thread.
  */
 public final class EarlyFrames {
 
-    /** Receives a frame; the slab is borrowed. */
+    /** Receives a buffered frame. The slab is only borrowed for the duration of the call. */
     public interface FrameConsumer {
         void accept(FrameOrigin frame, Slab slab, int offset, int length);
     }
@@ -25,7 +25,7 @@ public final class EarlyFrames {
         this.limitBytes = limitBytes;
     }
 
-    /** Keeps a frame; false if there is no room. */
+    /** Buffers a frame. Returns false if the buffer is full. */
     public boolean add(FrameOrigin frame, Slab slab, int offset, int length) {
         if (bytes + length > limitBytes) {
             return false;
@@ -36,7 +36,8 @@ public final class EarlyFrames {
     }
 
     /**
-     * Passes on all frames in the order of their arrival; those that are still early come back through {@link #add}.
+     * Passes on all buffered frames in the order of their arrival, and empties the buffer. The consumer may
+     * {@link #add} frames again that are still too early.
      */
     public void replay(FrameConsumer to) {
         List<Early> waiting = List.copyOf(frames);

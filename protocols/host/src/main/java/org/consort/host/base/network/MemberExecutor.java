@@ -9,10 +9,11 @@ import java.util.function.Consumer;
 import org.consort.spi.transport.GroupThread;
 
 /**
- * Runs tasks in order on the thread of a channel. This is the only place where the host's tasks wait, so they keep
- * their order when the thread changes: when the member moves to another channel, or when the transport is replaced and
- * there is no thread for a while. A member is never on two threads at once: the old thread runs no task after the
- * change, and everything that it did before happens before what the new thread does.
+ * Runs a member's tasks in order on the thread of a channel. This is the only queue in which the host's tasks wait, so
+ * they keep their order when the thread changes: when the member moves to another channel, or when the transport is
+ * replaced and there is no thread for a while. A member never runs on two threads at once. The old thread runs no task
+ * after the change, and everything that it did happens-before what the new thread does. The tasks run in batches, which
+ * are called turns.
  *
  * <p>Each member has one executor. A {@link CrossThreadChannel} has another, for the member's calls to a channel on a
  * different thread.
@@ -28,7 +29,9 @@ public final class MemberExecutor {
     private volatile GroupThread thread;
     private Runnable turnEnd = () -> {};
 
-    /** @param runner runs each task; an exception that it lets through ends the turn and reaches the transport */
+    /**
+     * @param runner runs each task; an exception that it does not catch ends the turn and propagates to the transport
+     */
     public MemberExecutor(GroupThread first, Consumer<Runnable> runner) {
         this.thread = first;
         this.runner = runner;
@@ -49,18 +52,21 @@ public final class MemberExecutor {
         return thread.isCurrent();
     }
 
-    /** The thread as a channel, if its transport can be replaced. */
+    /**
+     * Returns the channel that provides the current thread, if that channel's transport can be replaced by a bundle
+     * update.
+     */
     public Optional<UpdatableChannel> channel() {
         return thread instanceof UpdatableChannel channel ? Optional.of(channel) : Optional.empty();
     }
 
-    /** True if the member is on this thread now. */
+    /** Returns true if the member currently runs on the given thread. */
     public boolean isOn(GroupThread that) {
         return thread == that;
     }
 
     /**
-     * Runs a task soon, after those given before. Any thread.
+     * Queues a task, which runs after all tasks that were queued earlier. May be called from any thread.
      *
      * @throws RejectedExecutionException if the transport that the thread belongs to is closed
      */
@@ -69,7 +75,7 @@ public final class MemberExecutor {
         wake();
     }
 
-    /** Schedules a turn. Any thread. */
+    /** Schedules a turn on the member's thread, unless one is already scheduled. May be called from any thread. */
     public void wake() {
         if (!woken.get() && woken.compareAndSet(false, true)) {
             GroupThread on = thread;
@@ -110,7 +116,10 @@ public final class MemberExecutor {
         }
     }
 
-    /** Stops early if a task moves or pauses the member. */
+    /**
+     * Runs up to the given number of queued tasks. Stops early if a task moves the member to another thread or leaves
+     * it without a thread.
+     */
     private void run(int limit) {
         for (int i = 0; i < limit && thread.isCurrent(); i++) {
             Runnable task = tasks.poll();
@@ -126,22 +135,22 @@ public final class MemberExecutor {
         thread.abandon();
     }
 
-    /** Requests a deadline; it replaces the previous one. */
+    /** Requests a deadline event at the given time, replacing the previous request. */
     public void wakeAt(long nanos) {
         thread.wakeAt(nanos);
     }
 
     /**
-     * Runs this after each turn from now on: the channel of this thread does nothing for the member except run its
-     * tasks.
+     * Sets an action that runs after each turn from now on. It is needed when the channel of this thread does nothing
+     * for the member except run its tasks.
      */
     public void endTurnsWith(Runnable end) {
         turnEnd = end;
     }
 
     /**
-     * Runs all waiting tasks, then this one: what was handed over as a task comes before what is passed on directly
-     * from now on.
+     * Runs all queued tasks, and then the given action. Events that were handed over as tasks are thus processed before
+     * any event that is passed on directly from now on.
      */
     public void drainThenRun(Runnable arrival) {
         if (runWaiting()) {
@@ -153,8 +162,8 @@ public final class MemberExecutor {
     }
 
     /**
-     * Runs the tasks that wait now. Returns false if the member has lost its thread, because the transport is being
-     * replaced.
+     * Runs the tasks that are currently queued. Returns false if the member has lost its thread because the transport
+     * is being replaced.
      */
     boolean runWaiting() {
         run(tasks.size());
@@ -162,10 +171,11 @@ public final class MemberExecutor {
     }
 
     /**
-     * Moves the member to another thread. This has to be the last thing that it does on the current one.
+     * Moves the member to another thread. This must be the member's last action on the current thread.
      *
-     * @param arrival runs there, after all waiting tasks
-     * @throws RejectedExecutionException if the new thread takes no tasks; then nothing has changed
+     * @param arrival runs on the new thread, after all queued tasks
+     * @throws RejectedExecutionException if the new thread accepts no tasks; the member then stays on its current
+     *     thread
      */
     public void moveTo(GroupThread next, Runnable arrival) {
         GroupThread before = thread;
@@ -174,7 +184,7 @@ public final class MemberExecutor {
         follow(next);
         thread = next;
         try {
-            // Even if a turn is scheduled: one on the old thread may never run.
+            // Schedules a turn even if one is already scheduled, because a turn on the old thread may never run.
             next.execute(turn);
         } catch (RejectedExecutionException e) {
             thread = before;

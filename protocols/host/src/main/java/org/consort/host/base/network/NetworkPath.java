@@ -8,9 +8,9 @@ import java.util.Set;
 import org.consort.MemberId;
 
 /**
- * One transport, as a member uses it: a channel, and the state of its links. A link, a death or a frame counts only on
- * the path that it belongs to: a member may be reachable over one path and not over another, and a closed port on one
- * proves nothing on the other. Group's thread.
+ * One transport as a member uses it: an open channel, and the state of the channel's links. Link events, evidence of a
+ * crash and frames apply only to the path on which they occur. A member may be reachable over one path and not over
+ * another, and a closed port on one path proves nothing about the other. Runs on the group's thread.
  */
 public final class NetworkPath {
 
@@ -35,24 +35,24 @@ public final class NetworkPath {
         this.channel = channel;
     }
 
-    /** An address on this path. */
+    /** Returns the given address, qualified with this path's transport. */
     public TransportAddress address(String there) {
         return new TransportAddress(transport, there);
     }
 
-    /** Keeps a link to a node at this address. */
+    /** Opens a link to a node at the given address, and keeps it open until {@code disconnect} is called. */
     public void connect(MemberId peer, String to) {
         if (!to.equals(wanted.put(peer, to))) {
             channel.connect(peer, to);
         }
     }
 
-    /** The nodes that a link is kept to. */
+    /** Returns the nodes to which this member keeps a link on this path. */
     public List<MemberId> wanted() {
         return List.copyOf(wanted.keySet());
     }
 
-    /** Gives up the link to a node. */
+    /** Closes the link to a node, and stops reconnecting. */
     public void disconnect(MemberId peer) {
         wanted.remove(peer);
         out.remove(peer);
@@ -60,7 +60,10 @@ public final class NetworkPath {
         channel.disconnect(peer);
     }
 
-    /** The link to a node came up or broke; false if this member has given it up in the meantime. */
+    /**
+     * Records that the outgoing link to a node has come up or broken. Returns false if this member has disconnected
+     * from the node in the meantime.
+     */
     public boolean outgoing(MemberId peer, boolean up) {
         if (up && wanted.containsKey(peer)) {
             out.add(peer);
@@ -71,7 +74,7 @@ public final class NetworkPath {
         return wanted.containsKey(peer);
     }
 
-    /** The link from a node came up or broke. */
+    /** Records that the incoming link from a node has come up or broken. */
     public void incoming(MemberId peer, boolean up) {
         if (up) {
             in.add(peer);
@@ -82,8 +85,8 @@ public final class NetworkPath {
     }
 
     /**
-     * The port of a node refuses connections on this path. This is reported only once, so it is kept until this path is
-     * the one that counts.
+     * Records that a node's port refuses connections on this path. The transport reports that only once, so it is
+     * remembered for the time when the group starts to use this path.
      */
     public void refusedBy(MemberId peer) {
         refusing.add(peer);
@@ -105,7 +108,7 @@ public final class NetworkPath {
         return !closed;
     }
 
-    /** Says goodbye; all links of this path are down from now on. */
+    /** Closes the channel gracefully. All links of this path are down from now on. */
     public void close() {
         if (!closed) {
             closed = true;

@@ -6,7 +6,8 @@ import java.util.regex.Pattern;
 import org.consort.Member;
 
 /**
- * An address on a transport, as seeds and members write it: {@code main@127.0.0.1:7800}.
+ * An address together with the name of its transport. In seeds and between members, it is written like
+ * {@code main@127.0.0.1:7800}.
  *
  * @param transport name of the transport
  * @param address in that transport's form
@@ -15,7 +16,10 @@ public record TransportAddress(String transport, String address) {
 
     private static final Pattern NAMED = Pattern.compile("([A-Za-z0-9._-]{1,200})@(.*)");
 
-    /** Reads an address. One that does not begin with the name of a transport is an address on the default one. */
+    /**
+     * Parses an address. If the text does not begin with the name of a transport, the given default transport is
+     * assumed.
+     */
     public static TransportAddress parse(String text, String byDefault) {
         Matcher named = NAMED.matcher(text);
         return named.matches()
@@ -23,14 +27,14 @@ public record TransportAddress(String transport, String address) {
                 : new TransportAddress(byDefault, text);
     }
 
-    /** The addresses of a member. */
+    /** Returns a member's addresses on all of its transports. */
     public static List<TransportAddress> of(Member member) {
         return member.addresses().entrySet().stream()
                 .map(each -> new TransportAddress(each.getKey(), each.getValue()))
                 .toList();
     }
 
-    /** As text; the transport's name is left out if it is this one. */
+    /** Returns this address as text, without the name of its transport if that is the given transport. */
     public String seenFrom(String own) {
         return transport.equals(own) ? address : toString();
     }

@@ -21,12 +21,13 @@ import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The channel of one member, over whichever version of the transport is installed. While there is none, the group is
- * stopped: it has no thread, its tasks wait, and its links are down. The group's thread is that of the current channel
- * and changes with it: what the old one did happens before what the next one does.
+ * A member's channel that stays the same object while the transport's bundle is updated, and delegates to a channel of
+ * whichever version is installed. While no version is installed, the member is paused: it has no thread, its tasks
+ * wait, and its links are down. The group's thread is the thread of the current underlying channel, and changes with
+ * it. Everything that the old thread did happens-before what the next thread does.
  *
- * <p>It has no task queue. Tasks wait in a {@link MemberExecutor}, which uses {@link #execute} only to schedule its
- * next turn.
+ * <p>This class has no task queue. Tasks wait in a {@link MemberExecutor}, which uses {@link #execute} only to schedule
+ * its next turn.
  */
 public final class UpdatableChannel extends ForwardingChannelHandler implements Channel, GroupThread {
 
@@ -37,7 +38,7 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     private final Set<MemberId> outbound = new LinkedHashSet<>();
     private final Set<MemberId> inbound = new LinkedHashSet<>();
     private volatile @Nullable Channel present;
-    /** Completes when {@link #present} is set. It is replaced before that is cleared. */
+    /** Completes when {@link #present} is set. It is replaced with a new future before {@code present} is cleared. */
     private volatile CompletableFuture<Void> open = new CompletableFuture<>();
 
     private volatile boolean closed;
@@ -56,14 +57,14 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
         return request;
     }
 
-    /** True between {@link #freeze} and the opening of the next channel. */
+    /** Returns true between {@link #freeze} and the opening of the next underlying channel. */
     boolean isAway() {
         return present == null && began && !closed;
     }
 
     /**
-     * The transport is being removed: all links are down from here on, and no task runs any more. This is the last call
-     * on the group's old thread.
+     * Closes the underlying channel because its transport is being removed. All links are reported as down, and no task
+     * runs until the next channel opens. This is the last call on the group's old thread.
      */
     public void freeze() {
         for (MemberId peer : List.copyOf(outbound)) {
@@ -82,8 +83,8 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     }
 
     /**
-     * Like {@link #freeze}, for a channel whose thread is not the member's; it runs on the channel's thread. Completes
-     * when it is done.
+     * Runs {@link #freeze} on the channel's thread, for a channel whose thread is not the member's. The future
+     * completes when that is done.
      */
     public CompletableFuture<Void> freezeSoon() {
         CompletableFuture<Void> frozen = new CompletableFuture<>();
@@ -95,8 +96,8 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
     }
 
     /**
-     * Closes this channel if it waits for another version of the transport. Called on any thread. True if it did wait:
-     * then no channel can open any more, and nothing runs.
+     * Closes this channel if it is waiting for another version of the transport, and returns true in that case. No
+     * underlying channel can open afterwards, and no task runs. May be called from any thread.
      */
     public synchronized boolean closeIfSuspended() {
         boolean away = isAway();
@@ -121,7 +122,7 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
             next.opened(this);
             return;
         }
-        // Time never goes back, whatever clock the next channel has.
+        // The offset keeps the member's time from going backwards, whatever clock the new channel has.
         leadNanos = Math.max(0, lastNanos - channel.thread().nowNanos());
         wanted.forEach(channel::connect);
         channel.thread().wakeAt(toThread(deadlineNanos));
@@ -227,7 +228,9 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
         return over != null && over.isWritable(to);
     }
 
-    /** Empty while no version of the transport is installed. */
+    /**
+     * Encodes a crash report with the underlying channel. Returns empty while no version of the transport is installed.
+     */
     @Override
     public Optional<byte[]> crashReport(byte[] content) {
         Channel over = present;
@@ -253,7 +256,8 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
         if (over != null) {
             return over.releaseSlabs();
         }
-        // A closed channel holds nothing. There is no thread to complete this on until the next channel is open.
+        // A closed channel holds no slabs. But the future has to complete on the group's thread, and there is none
+        // until the next channel is open.
         CompletableFuture<Void> done = new CompletableFuture<>();
         execute(() -> done.complete(null));
         return done;
@@ -261,15 +265,18 @@ public final class UpdatableChannel extends ForwardingChannelHandler implements 
 
     // ---- the group's calls to the thread
 
-    /** Resumes this executor whenever another version of the transport has opened. Any thread. */
+    /**
+     * Registers an executor to be resumed whenever a channel of another version of the transport has opened. May be
+     * called from any thread.
+     */
     void resumes(MemberExecutor executor) {
         executors.add(executor);
     }
 
     /**
-     * Hands a task to the thread of the current channel, or of the next one if there is none. Across a replacement,
-     * tasks keep no order, and one that the old thread has accepted may run late or never. A {@link MemberExecutor}
-     * makes up for both.
+     * Hands a task to the thread of the current underlying channel, or of the next one if there is none. Across a
+     * replacement of the transport, tasks are not ordered, and a task that the old thread has accepted may run late or
+     * never. A {@link MemberExecutor} compensates for both.
      */
     @Override
     public void execute(Runnable task) {

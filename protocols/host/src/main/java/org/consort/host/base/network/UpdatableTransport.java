@@ -8,7 +8,10 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/** The transport of one group: stays the same while the bundle behind it is updated. Any thread. */
+/**
+ * A stable proxy for a transport that one group uses. It stays the same object while the bundle that implements the
+ * transport is updated, so that the group can keep running. May be called from any thread.
+ */
 public final class UpdatableTransport implements Transport {
 
     private final String name;
@@ -30,7 +33,7 @@ public final class UpdatableTransport implements Transport {
         this.present = Optional.of(transport);
     }
 
-    /** The name by which groups refer to it. */
+    /** Returns the name by which groups refer to this transport. */
     public String name() {
         return name;
     }
@@ -40,7 +43,10 @@ public final class UpdatableTransport implements Transport {
         return type;
     }
 
-    /** The address at which others dial this node, or will again when the next version is installed. */
+    /**
+     * Returns the address at which other nodes dial this node. While the transport is being replaced, returns the last
+     * address, which will be valid again when the next version is installed.
+     */
     @Override
     public String address() {
         return address;
@@ -64,7 +70,10 @@ public final class UpdatableTransport implements Transport {
         return present.isEmpty();
     }
 
-    /** Whether a group can continue over another version: the other members know this node by its address. */
+    /**
+     * Returns true if a group can continue over the given version of the transport. The type and the address must be
+     * the same, because the other members dial this node at that address.
+     */
     public boolean isCompatibleWith(Transport next) {
         return next.type().equals(type) && next.address().equals(address);
     }
@@ -84,14 +93,14 @@ public final class UpdatableTransport implements Transport {
         open = open.filter(one -> one != channel);
     }
 
-    /** Removes the installed version: nothing new uses it. */
+    /** Detaches the installed version of the transport, so that no new channel is opened with it. */
     public synchronized void leave() {
         present = Optional.empty();
     }
 
     /**
-     * Adds another version: the open channel continues over it. If it is not compatible, that channel's member must
-     * have ended.
+     * Attaches another version of the transport, and reopens the waiting channel with it. If that version is not
+     * compatible, the channel's member must already have ended.
      */
     public synchronized void enter(Transport next) {
         isExposed = next.isExposed();
@@ -104,7 +113,7 @@ public final class UpdatableTransport implements Transport {
         }
     }
 
-    /** The channel that is open now. */
+    /** Returns the channel that is currently open, if any. */
     public synchronized Optional<UpdatableChannel> channel() {
         return open;
     }

@@ -12,8 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queue of one group's callbacks: one thread, in order, counted in bytes. When it holds more than its bound, the
- * group is asked to slow down; nothing in it is ever dropped. Thread-safe.
+ * The queue that runs one group's callbacks, such as listener calls and completions of futures, in order on one thread
+ * at a time. Its size is counted in bytes. When the size exceeds the limit, the group applies back pressure; no queued
+ * callback is ever dropped. Thread-safe.
  */
 public final class Callbacks {
 
@@ -39,24 +40,30 @@ public final class Callbacks {
         this.limitBytes = limitBytes;
     }
 
-    /** Runs a task after those before; not if the group was left and closed. */
+    /** Queues a task behind the earlier tasks. The task is ignored if the group was left and this queue is closed. */
     public void execute(Runnable task) {
         execute(task, 0);
     }
 
-    /** Runs a task that holds this many bytes. */
+    /** Queues a task that retains the given number of bytes, which count towards the limit. */
     public void execute(Runnable task, long bytes) {
         offer(task, bytes);
     }
 
-    /** Runs a task that somebody waits for: after those before, or at once if the group was left and closed. */
+    /**
+     * Queues a task that must run because a caller is waiting for it. If the group was left and this queue is closed,
+     * runs the task on the calling thread.
+     */
     public void complete(Runnable task) {
         if (!offer(task, 0)) {
             task.run();
         }
     }
 
-    /** Runs a task that holds this many bytes; false if the group was left and closed. */
+    /**
+     * Queues a task that retains the given number of bytes. Returns false if the group was left and this queue is
+     * closed.
+     */
     public boolean offer(Runnable task, long bytes) {
         long cost = bytes + TASK_BYTES;
         queuedBytes.addAndGet(cost);
@@ -69,12 +76,18 @@ public final class Callbacks {
         return taken;
     }
 
-    /** A future that is completed by these callbacks. */
+    /**
+     * Creates a future that is to be completed by a callback. Waiting for it in a callback throws an exception instead
+     * of deadlocking.
+     */
     public <T> CompletableFuture<T> future() {
         return new CallbackFuture<>(waitCheck);
     }
 
-    /** Throws if a callback calls it. Futures run it before they wait. */
+    /**
+     * Returns a check that throws an exception if it is run in a callback. Futures run it before they block, to detect
+     * a deadlock.
+     */
     public Runnable waitCheck() {
         return waitCheck;
     }
@@ -87,16 +100,16 @@ public final class Callbacks {
         }
     }
 
-    /** Whether a callback runs on this thread now. */
+    /** Returns true if the calling thread is currently running a callback of this group. */
     public boolean isCurrentThread() {
         return Thread.currentThread().equals(runner);
     }
 
     /**
-     * Logs where a callback is if it has been running for long, once for each callback. This finds the waits that
-     * futures can't detect, such as one for {@link CompletableFuture#allOf}.
+     * Logs the stack trace of a callback that has been running for a long time, once per callback. This finds the
+     * deadlocks that futures can't detect themselves, such as a wait for {@link CompletableFuture#allOf}.
      *
-     * @return whether it has logged
+     * @return true if this call has logged a warning
      */
     public synchronized boolean warnIfBlocked(long nowNanos) {
         Thread thread = runner;
@@ -136,12 +149,12 @@ public final class Callbacks {
         }
     }
 
-    /** True if more bytes are queued than the bound allows. */
+    /** Returns true if the queued bytes exceed the limit. */
     public boolean lag() {
         return queuedBytes.get() > limitBytes.getAsLong();
     }
 
-    /** True if the queue holds less than half of the bound. */
+    /** Returns true if the queued bytes are at most half of the limit. */
     public boolean caughtUp() {
         return queuedBytes.get() <= limitBytes.getAsLong() / 2;
     }
@@ -154,7 +167,7 @@ public final class Callbacks {
         return queued.get();
     }
 
-    /** How many tasks have run: does not grow while one is stuck. */
+    /** Returns how many tasks have finished. The number does not grow while a task is stuck. */
     public long done() {
         return done.get();
     }

@@ -21,8 +21,9 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The program of a separate process that reports the end of the process that started it. It reads reports from standard
- * input. When standard input ends, the other process has ended, and this one sends them.
+ * The main class of the crash reporter, a small child process that outlives the node's process. It reads crash reports
+ * from standard input. The end of standard input means that the parent process has ended, and the reporter then sends
+ * the reports.
  *
  * <p>Only this class and its nested classes are on the class path, so nothing else of Consort can be used here. There
  * are no lambdas and no concatenated strings either: the JVM generates classes for them when they first run, which
@@ -33,9 +34,9 @@ final class CrashReporterProcess {
     static final int ADDRESS_LIMIT = 1024;
     static final int MESSAGE_LIMIT_BYTES = 64 * 1024;
 
-    /** The message of a report without addresses: the one with this key is not needed any more. */
+    /** A command, sent as the message of a report without addresses, that removes the report with the same key. */
     static final byte REMOVE = 0;
-    /** Like {@link #REMOVE}, but the report with this key is sent now. */
+    /** A command like {@link #REMOVE} that also sends the removed report immediately. */
     static final byte SEND = 1;
 
     private static final int ATTEMPT_MILLIS = 1_000;
@@ -46,7 +47,10 @@ final class CrashReporterProcess {
 
     private CrashReporterProcess() {}
 
-    /** Its argument is the file with its classes, which it deletes. */
+    /**
+     * Runs the reporter. The only argument is the path of the file that contains the reporter's classes, which is
+     * deleted after the start.
+     */
     public static void main(String[] arguments) throws Exception {
         int status = 1;
         try {
@@ -61,12 +65,15 @@ final class CrashReporterProcess {
             deliveries.awaitTermination(SENDING_SECONDS, TimeUnit.SECONDS);
             status = 0;
         } finally {
-            // An exit would wait for the signal handler.
+            // Halts the JVM, because a normal exit would wait for the shutdown hook that handles signals.
             Runtime.getRuntime().halt(status);
         }
     }
 
-    /** Sends the reports that are set when the input ends, even if it ends within a report. */
+    /**
+     * Reads reports and commands until the input ends, and then sends all registered reports, even if the input ended
+     * in the middle of a report.
+     */
     private static void read(DataInputStream input, Executor deliveries) throws IOException {
         Map<String, Report> reports = new HashMap<>();
         try {
@@ -89,7 +96,10 @@ final class CrashReporterProcess {
         }
     }
 
-    /** Sends a report to this process, which answers the second attempt. So the JVM has loaded what it needs later. */
+    /**
+     * Sends a dummy report to this process itself, which answers only the second attempt. This makes the JVM load all
+     * classes that sending and retrying need later.
+     */
     private static void warmUp(Executor deliveries) {
         try (ServerSocket server = new ServerSocket(0, 2, InetAddress.getByName("127.0.0.1"))) {
             server.setSoTimeout(ATTEMPT_MILLIS);
@@ -104,7 +114,7 @@ final class CrashReporterProcess {
         }
     }
 
-    /** What is sent to some addresses. Without addresses, there is nothing to send. */
+    /** A message, and the addresses to send it to. A report without addresses is a command and is not sent. */
     private record Report(List<String> addresses, byte[] message) {
 
         static Report read(DataInputStream input) throws IOException {
@@ -132,7 +142,7 @@ final class CrashReporterProcess {
         }
     }
 
-    /** Sends a message to one address, repeatedly until it is answered, or for a few seconds. */
+    /** Sends a message to one address, and retries until it is acknowledged or a few seconds have passed. */
     private record Delivery(String address, byte[] message) implements Runnable {
 
         @Override
@@ -149,7 +159,10 @@ final class CrashReporterProcess {
             }
         }
 
-        /** Each attempt uses the next address of a name that has several. */
+        /**
+         * Makes one attempt to send the message, and returns true if it was acknowledged. If the host name has several
+         * addresses, each attempt uses the next one.
+         */
         private boolean isAnswered(int attempt) {
             int colon = address.lastIndexOf(':');
             try (Socket socket = new Socket(Proxy.NO_PROXY)) {
@@ -167,9 +180,9 @@ final class CrashReporterProcess {
     }
 
     /**
-     * Delays the end that SIGTERM, SIGINT or SIGHUP asks for. A service manager or a terminal sends them to all
-     * processes of a service, and the reports are needed until the other process has ended. Then one second has to
-     * suffice, because a service manager waits for this process.
+     * A shutdown hook that delays the exit after SIGTERM, SIGINT or SIGHUP. A service manager or a terminal sends these
+     * signals to all processes of a service, but the reporter is needed until the parent process has ended. It then has
+     * only one second to send the reports, because a service manager waits for this process.
      */
     private static final class SignalHandler extends Thread {
 

@@ -15,21 +15,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory for a node's files. Durable logs reserve the space that they need to grow, and spools use only the
- * rest. All groups of the node share one instance. Any thread.
+ * The directory for a node's files, and the accounting of its free space. Durable logs reserve the space that they need
+ * to grow, and spools (temporary files) may use only the rest. All groups of the node share one instance. May be called
+ * from any thread.
  */
 public final class DataDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
-    /** The ID and the start time of the process that has created it, and a random number. */
+    /**
+     * The name of a temporary file or directory. It consists of the ID and the start time of the process that created
+     * it, and a random number.
+     */
     private static final Pattern TEMP_DIRECTORY = Pattern.compile("tmp-(\\d{1,18})-\\d+-\\d+");
 
     private final Path path;
     private final LongSupplier freeBytes;
     private final Map<String, Long> reservations = new ConcurrentHashMap<>();
 
-    /** A directory whose file system reports the free space. */
+    /** Creates a data directory whose free space is reported by the file system. */
     public DataDirectory(Path path) {
         this(path, () -> usableBytes(path.toAbsolutePath()));
     }
@@ -39,25 +43,25 @@ public final class DataDirectory {
         return parent == null || Files.exists(path) ? path.toFile().getUsableSpace() : usableBytes(parent);
     }
 
-    /** A directory on a simulated disk. */
+    /** Creates a data directory whose free space comes from the given supplier, for a simulated disk. */
     public DataDirectory(Path path, LongSupplier freeBytes) {
         this.path = path;
         this.freeBytes = freeBytes;
     }
 
-    /** Where the directory is. It may not exist yet. */
+    /** Returns the path of the directory, which may not exist yet. */
     public Path path() {
         return path;
     }
 
-    /** The free space of its file system, including what is reserved. */
+    /** Returns the free space of the directory's file system, including the reserved space. */
     public long freeBytes() {
         return freeBytes.getAsLong();
     }
 
     /**
-     * The same directory without reservations, for what may be the only copy of some data. A full disk only pauses a
-     * log.
+     * Returns a view of this directory that ignores the reservations, for files that may be the only copy of some data.
+     * That is acceptable because a full disk only pauses a log.
      */
     public DataDirectory unrestricted() {
         return new DataDirectory(path, freeBytes);
@@ -68,7 +72,7 @@ public final class DataDirectory {
         reservations.put(group, bytes);
     }
 
-    /** Ends the reservation of a group. */
+    /** Releases the space that is reserved for a group's log. */
     public void release(String group) {
         reservations.remove(group);
     }
@@ -104,8 +108,8 @@ public final class DataDirectory {
     }
 
     /**
-     * Deletes the temporary files and directories of processes that have ended. Without {@code consort.data}, nodes of
-     * the same name share this directory.
+     * Deletes the temporary files and directories of processes that have ended. Those of running processes are kept,
+     * because without {@code consort.data}, nodes with the same name share this directory.
      */
     void deleteStaleTempDirectories() {
         for (String name : Objects.requireNonNullElse(path.toFile().list(), new String[0])) {
@@ -123,7 +127,10 @@ public final class DataDirectory {
         }
     }
 
-    /** In a container, each process may have the ID of the one before, so the start time is needed too. */
+    /**
+     * Returns the name prefix of this process's temporary files. It includes the start time, because in a container
+     * each process may get the same ID as its predecessor.
+     */
     private static String ownPrefix() {
         ProcessHandle self = ProcessHandle.current();
         return "tmp-" + self.pid() + "-"

@@ -11,19 +11,24 @@ import java.util.List;
  */
 public interface Disk extends AutoCloseable {
 
-    /** A file that is written. */
+    /** A file that is open for appending. */
     interface Appender extends AutoCloseable {
 
-        /** Appends the remaining bytes. After an exception, an unknown part of them was written. */
+        /**
+         * Appends the remaining bytes of the buffer. After an exception, it is unknown how many of them were written.
+         */
         void write(ByteBuffer bytes) throws IOException;
 
-        /** Makes all written bytes stable. After an exception, it is unknown which of them are. */
+        /**
+         * Forces all written bytes to stable storage (fsync). After an exception, it is unknown which of them are
+         * durable.
+         */
         void force() throws IOException;
 
         /**
-         * Checks that the file is still there.
+         * Checks that the file still exists.
          *
-         * @throws FileLostException if it is not
+         * @throws FileLostException if the file no longer exists
          */
         void check() throws IOException;
 
@@ -31,12 +36,12 @@ public interface Disk extends AutoCloseable {
         void close() throws IOException;
     }
 
-    /** The sorted names of all files; empty if the directory does not exist yet. */
+    /** Returns the sorted names of all files, or an empty list if the directory does not exist yet. */
     List<String> names() throws IOException;
 
     /**
-     * Whether a file certainly does not exist. Unlike {@link #names}, this works in a process that has no file
-     * descriptors left.
+     * Returns true if the file certainly does not exist. Unlike {@link #names}, this works in a process that has no
+     * file descriptors left.
      */
     boolean isMissing(String name);
 
@@ -52,10 +57,10 @@ public interface Disk extends AutoCloseable {
     /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 
-    /** Makes the creation, renaming and deletion of files stable. */
+    /** Makes all earlier creations, renames and deletions of files durable, by an fsync of the directory. */
     void forceNames() throws IOException;
 
-    /** The location, for messages to the operator. */
+    /** Returns the location of the files, for messages to the operator. */
     String where();
 
     /**

@@ -18,11 +18,12 @@ import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
 
 /**
- * Looks a host up in the hosts file, and then asks name servers with the JDK's DNS client. {@code InetAddress} would
- * answer from a cache that only a setting for the whole JVM can turn off. The methods block.
+ * Resolves a host name without caching: first in the hosts file, and then by querying name servers with the JDK's DNS
+ * client. {@code InetAddress} is not used, because its cache can only be turned off for the whole JVM. The methods
+ * block.
  *
  * @param servers a URL of the JNDI DNS provider
- * @param configuration the lines of {@code resolv.conf}, for the search list, which that client ignores
+ * @param configuration the lines of {@code resolv.conf}, for the search list, which the JDK's DNS client ignores
  * @param hosts the lines of the hosts file
  */
 record DnsLookup(String servers, List<String> configuration, List<String> hosts) {
@@ -40,7 +41,7 @@ record DnsLookup(String servers, List<String> configuration, List<String> hosts)
 
     /**
      * Returns the host's entries in the hosts file, or else its IPv4 addresses, or else its IPv6 addresses. An IP
-     * address stands for itself.
+     * address literal is returned as it is.
      */
     List<String> addressesOf(String host) throws IOException {
         if (host.matches("\\d+(\\.\\d+){3}|\\[.+]")) {
@@ -81,7 +82,10 @@ record DnsLookup(String servers, List<String> configuration, List<String> hosts)
         throw new UnknownHostException(host);
     }
 
-    /** In the order of resolv.conf(5). */
+    /**
+     * Returns the names to query for a host, with the search domains applied, in the order that resolv.conf(5)
+     * specifies.
+     */
     List<String> namesToTry(String host) {
         if (host.endsWith(".")) {
             return List.of(host);
@@ -103,7 +107,9 @@ record DnsLookup(String servers, List<String> configuration, List<String> hosts)
         return names;
     }
 
-    @SuppressWarnings("BanJNDI") // The name is no URL, so only the DNS provider sees it, and that returns only text.
+    // JNDI is safe here: the name is not a URL, so only the DNS provider handles it, and that provider returns only
+    // text.
+    @SuppressWarnings("BanJNDI")
     private static List<String> query(DirContext dns, String name) throws NamingException {
         if (!name.matches("[\\w.-]+")) {
             return List.of();

@@ -8,10 +8,12 @@ import java.util.concurrent.Executor;
 import org.consort.Registration;
 
 /**
- * Everything that the host needs from its environment, apart from the modules: threads, clocks, random numbers and a
- * place for files. The simulator has another implementation than the JVM, so that a run can be replayed exactly.
+ * Everything that the host needs from its environment, apart from the modules: threads, clocks, random numbers and
+ * storage for files. A real node uses {@code JvmEnvironment}. The simulator has its own implementation, so that a run
+ * can be replayed exactly.
  *
- * <p>The thread and the clock of a group are not here: they belong to its channel, {@code Channel.thread()}.
+ * <p>A group's thread and clock are not provided here. They belong to the group's channel; see
+ * {@code Channel.thread()}.
  */
 public interface Environment {
 
@@ -31,70 +33,83 @@ public interface Environment {
     }
 
     /**
-     * Runs tasks one at a time, in the order given. They may block. Executors of the same role share threads, named
-     * {@code consort-GROUP-ROLE}.
+     * Creates an executor that runs tasks one at a time, in the order of submission. The tasks may block. Executors
+     * with the same role share their threads, which are named {@code consort-GROUP-ROLE}.
      */
     TaskExecutor executor(String group, String role);
 
-    /** A pool of this many threads, with this name prefix: tasks may block and overtake each other. */
+    /**
+     * Creates a pool with the given number of threads and the given prefix for their names. Its tasks may block, and
+     * may run in any order.
+     */
     TaskExecutor pool(String name, int threads);
 
     /**
-     * Whether a task of an executor may wait for another thread. It may not in a simulation, where one thread runs all
-     * tasks.
+     * Returns true if a task of an executor may block while it waits for another thread. That is not allowed in a
+     * simulation, where one thread runs all tasks.
      */
     default boolean mayBlock() {
         return false;
     }
 
-    /** Runs a task on an unspecified thread after this time, unless the registration is closed before. */
+    /** Runs a task on an unspecified thread after the given delay, unless the returned registration is closed first. */
     Registration after(long delayNanos, Runnable task);
 
-    /** Runs a task that nobody waits for on a separate thread. Never running it is correct, too. */
+    /**
+     * Runs a background task on a separate thread. No caller waits for the task, so an implementation may also never
+     * run it.
+     */
     default void runWhenIdle(Runnable task) {}
 
     /** Waits until a future completes, or the time is up. Never throws. */
     void await(CompletableFuture<?> future, long limitNanos);
 
-    /** For how long garbage collection has stopped this process so far, in nanoseconds. */
+    /** Returns the total time for which garbage collection has paused this process so far, in nanoseconds. */
     default long collectionNanos() {
         return 0;
     }
 
-    /** The processor time that this process has used, in nanoseconds. Only differences are meaningful. */
+    /** Returns the processor time that this process has used, in nanoseconds. Only differences are meaningful. */
     default long processorNanos() {
         return 0;
     }
 
-    /** The maximum heap, from which the node derives its memory limits. */
+    /** Returns the maximum heap size, from which the node derives its memory limits. */
     long heapBytes();
 
-    /** A random number. */
+    /** Returns a random number. */
     long random();
 
-    /** A monotonic clock. Unlike that of a member's thread, it also runs while a transport is being replaced. */
+    /**
+     * Returns the time of a monotonic clock. Unlike the clock of a member's thread, it keeps running while a transport
+     * is being replaced.
+     */
     default long nanoTime() {
         return System.nanoTime();
     }
 
-    /** Milliseconds since 1970: used for identities that have to grow, never for waiting. */
+    /**
+     * Returns the milliseconds since 1970. The value is used for identifiers that have to increase over time, and never
+     * for timeouts.
+     */
     long wallClockMillis();
 
-    /** An identity that grows with time: {@link #wallClockMillis}, followed by 16 random bits. */
+    /** Returns an identifier that increases over time: {@link #wallClockMillis}, followed by 16 random bits. */
     default long timeBasedId() {
         return wallClockMillis() << 16 | random() & 0xffff;
     }
 
     /**
-     * Resolves a host name to all its addresses, as a transport dials them. Uses no cache in this process. May block.
+     * Resolves a host name to all its addresses, in the form in which a transport dials them. Bypasses the DNS cache of
+     * this process. May block.
      *
      * @throws IOException if the name is unknown, or no name server answers
      */
     List<String> addressesOf(String host, String port) throws IOException;
 
     /**
-     * Whether this is a loopback address at which no process listens. Unlike a dial, the check can't be misled by a
-     * firewall. Does not block.
+     * Returns true if the address is a loopback address at which no process listens. Unlike a connection attempt, this
+     * check can't be misled by a firewall. Does not block.
      */
     default boolean isVacant(String address) {
         return false;
@@ -104,20 +119,23 @@ public interface Environment {
     Disk disk(String group);
 
     /**
-     * Whether the node finds its files again when it restarts. If not, it keeps only those that it needs while it runs,
-     * and durable logs.
+     * Returns true if the node's files survive a restart of the node. If not, the node writes only durable logs and the
+     * files that it needs while it runs.
      */
     boolean keepsFiles();
 
-    /** Where files of this node go: spools of state transfer, rescue files. Made when needed. */
+    /**
+     * Returns the directory for this node's files, such as rescue files and the spools of state transfers. It is
+     * created on demand.
+     */
     DataDirectory dataDirectory();
 
-    /** Reports the end of this process to others. */
+    /** Returns the reporter that notifies the other members when this process ends. */
     CrashReporter crashReporter();
 
     /**
-     * Where suspended groups leave their state, by name. The next node in this process has to get the same map, even if
-     * its classes are new. Thread-safe.
+     * Returns the thread-safe map in which suspended groups store their state, by group name. The next node in this
+     * process must get the same map, even if its classes were loaded anew.
      */
     Map<String, List<?>> suspendedGroups();
 }

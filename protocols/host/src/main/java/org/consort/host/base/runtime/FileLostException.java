@@ -2,12 +2,14 @@ package org.consort.host.base.runtime;
 
 import java.io.IOException;
 
-/** Somebody has deleted, moved or truncated a file while it was being written. Its content is no longer on disk. */
+/**
+ * Thrown if a file was deleted, moved or truncated while this node was writing it. Its content is no longer on disk.
+ */
 public final class FileLostException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Names the file. */
+    /** Creates an exception whose message names the lost file. */
     public FileLostException(String file) {
         super(
                 file

@@ -1,6 +1,9 @@
 package org.consort.host.base.runtime;
 
-/** Something happened that the design rules out: the member can't trust its own state any more and stops. */
+/**
+ * Thrown if an internal invariant of the host is violated. The member can then no longer trust its own state, and
+ * stops.
+ */
 public final class InvariantViolation extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -9,7 +12,10 @@ public final class InvariantViolation extends RuntimeException {
         super(what);
     }
 
-    /** Stops the member unless the condition holds. */
+    /**
+     * Throws an {@code InvariantViolation} with the formatted message, which stops the member, unless the condition
+     * holds.
+     */
     public static void check(boolean holds, String format, long a, long b) {
         if (!holds) {
             throw new InvariantViolation(String.format(java.util.Locale.ROOT, format, a, b));

@@ -21,16 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the end of this JVM by means of a small process at the other end of a pipe, {@link CrashReporterProcess}. The
- * operating system closes the pipe when this JVM ends, for whatever reason. What was written before is still read.
+ * Reports the end of this JVM through a small child process, {@link CrashReporterProcess}, to which it is connected by
+ * a pipe. The operating system closes the pipe when this JVM ends for whatever reason, and the child process can still
+ * read everything that was written before.
  *
- * <p>The process starts with the first report, and again when it has ended, but at most once in each restart interval.
- * Until then, {@link #set} throws an exception, but keeps the report for the next process. It ends some seconds after
- * the last node has closed.
+ * <p>The child process is started for the first report, and is restarted if it exits, but at most once per restart
+ * interval. While it is not running, {@link #set} throws an exception, but keeps the report for the next child process.
+ * The child process exits some seconds after the last node has closed.
  */
 final class JvmCrashReporter implements CrashReporter {
 
-    /** The instance of this JVM. All of its nodes share it, since they end together. */
+    /** The single instance for this JVM. All nodes in the JVM share it, because they end together. */
     static final JvmCrashReporter INSTANCE =
             new JvmCrashReporter(TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(10));
 
@@ -39,20 +40,27 @@ final class JvmCrashReporter implements CrashReporter {
     private static final Pattern ADDRESS = Pattern.compile(".{1,255}:\\d{1,5}");
 
     /**
-     * For how long a write may block. A pipe has room for 64 KiB on Linux, so it blocks only if the process is stopped.
+     * How long a write to the pipe may block. A pipe buffers 64 KiB on Linux, so a write blocks only if the child
+     * process is stopped.
      */
     private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** After this time, a report that was due has been sent, by the next process if need be. */
+    /**
+     * The time after which a report that was due is assumed to have been sent, if necessary by a restarted child
+     * process.
+     */
     private static final long SENDING_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-    /** After this time, a new process reads, even on a busy computer. */
+    /** The time that a new child process may take until it reads its input, even on a busy computer. */
     private static final long START_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final long restartNanos;
     private final long unusedNanos;
     private final Map<String, byte[]> reports = new TreeMap<>();
-    /** Keys of the reports that are due, and until when another process has to send them if this one ends. */
+    /**
+     * The keys of the reports that are due to be sent. Each has the time until which a restarted child process must
+     * send the report again.
+     */
     private final Map<String, Long> due = new TreeMap<>();
 
     private Optional<Process> reporter = Optional.empty();
@@ -61,8 +69,8 @@ final class JvmCrashReporter implements CrashReporter {
     private int nodes;
 
     /**
-     * Creates one whose process starts at most once in each restart interval, and ends when there was no node for this
-     * long.
+     * Creates a reporter whose child process starts at most once per {@code restartNanos}, and exits when no node has
+     * been open for {@code unusedNanos}.
      */
     JvmCrashReporter(long restartNanos, long unusedNanos) {
         this.restartNanos = restartNanos;
@@ -75,7 +83,7 @@ final class JvmCrashReporter implements CrashReporter {
         nodes++;
     }
 
-    /** The next node may be opened soon, so the process does not end at once. */
+    /** Unregisters a node. The child process does not exit at once, because the next node may be opened soon. */
     @Override
     public synchronized void nodeClosed() {
         nodes--;
@@ -223,8 +231,9 @@ final class JvmCrashReporter implements CrashReporter {
     }
 
     /**
-     * Another process can't see the class path of a bundle. This is a file and not a directory: the process keeps it
-     * open, and deletes it. Whoever creates another one of the same name can't add classes to the process.
+     * Copies the reporter's classes to a temporary jar, because a child process can't use the class path of a bundle. A
+     * jar is safer than a directory: the child process keeps it open and deletes it, so that another user can't inject
+     * classes by creating a file with the same name.
      */
     private static Path copyProgram() throws IOException {
         try {
@@ -250,31 +259,35 @@ final class JvmCrashReporter implements CrashReporter {
         ProcessBuilder builder = new ProcessBuilder(
                 home.resolve("bin").resolve("java").toString(),
                 "-XX:+IgnoreUnrecognizedVMOptions",
-                // Shares the memory of the JDK's class archive with other JVMs instead of moving a copy to a random
-                // address: saves 7 MiB.
+                // Maps the JDK's class archive at its default address, so that its memory is shared with other JVMs and
+                // not copied to a random address. This saves 7 MiB.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:ArchiveRelocationMode=0",
-                // Nothing here runs often enough to be compiled.
+                // Disables the JIT compiler, because no code in the reporter runs often enough to benefit from it.
                 "-Xint",
                 "-XX:+UseSerialGC",
                 "-XX:-UsePerfData",
                 "-Xshare:auto",
                 "-Xmx16m",
-                // A name that was unknown can be known at the next attempt.
+                // Disables caching of failed DNS lookups, because a name that was unknown may resolve at the next
+                // attempt.
                 "-Dsun.net.inetaddr.negative.ttl=0",
                 "-cp",
                 program.toString(),
                 CrashReporterProcess.class.getName(),
                 program.toString());
         builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
-        // It can outlive this process for some seconds, and must not keep a file system or the reader of an output
-        // busy.
+        // The child process can outlive this process by some seconds. It must not keep a file system from being
+        // unmounted, or keep this process's output streams open.
         return builder.directory(home.getRoot().toFile())
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
     }
 
-    /** Writes all bytes, or ends the process, so that it sends nothing outdated. */
+    /**
+     * Writes all bytes to the child process. If that fails or times out, kills the process, so that it can't send an
+     * outdated report.
+     */
     private void write(Process process, byte[] bytes) throws IOException {
         long startingNanos = startedNanos + START_NANOS - System.nanoTime();
         CompletableFuture<Void> written = new CompletableFuture<>();
@@ -297,7 +310,7 @@ final class JvmCrashReporter implements CrashReporter {
     }
 
     private synchronized void ended(Process process, Path program) {
-        // It has deleted this file, unless it ended too early.
+        // The child process deletes this file itself, unless it has exited too early.
         program.toFile().delete();
         if (reporter.filter(process::equals).isEmpty()) {
             return;
@@ -326,7 +339,10 @@ final class JvmCrashReporter implements CrashReporter {
         }
     }
 
-    /** A report without addresses is a command for the one that was there. */
+    /**
+     * Encodes a report for the pipe. A report without addresses is a command that applies to the earlier report with
+     * the same key.
+     */
     private static byte[] encode(String key, List<String> addresses, byte[] message) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream output = new DataOutputStream(bytes);

@@ -19,11 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A directory of the file system. It is created with its first file, and locked from the first use on, so that two
- * processes never write to the same log. The system releases the lock of a process that dies.
+ * A {@code Disk} that is backed by a directory of the file system. The directory is created with its first file, and is
+ * locked from the first use on, so that two processes never write to the same log. The operating system releases the
+ * lock of a process that dies.
  *
- * <p>A closed disk refuses all work. A task that outlives its group, such as a slow snapshot, must neither take the
- * lock again nor change the files of the next user.
+ * <p>A closed disk rejects all operations. A task that outlives its group, such as a slow snapshot, must neither take
+ * the lock again nor change the files of the next user.
  */
 public final class JvmDisk implements Disk {
 
@@ -34,8 +35,8 @@ public final class JvmDisk implements Disk {
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /**
-     * By real path. A process must not probe its own locks: POSIX releases the lock on a file when the process closes
-     * any channel of that file.
+     * The disks in this process that hold a lock, by the real path of their directory. A process must not probe its own
+     * file locks, because POSIX releases the lock on a file when the process closes any channel of that file.
      */
     private static final Map<Path, JvmDisk> HOLDERS = new ConcurrentHashMap<>();
 
@@ -48,7 +49,7 @@ public final class JvmDisk implements Disk {
         T run() throws IOException;
     }
 
-    /** Keeps its files in this directory. */
+    /** Creates a disk that keeps its files in the given directory. */
     public JvmDisk(Path directory) {
         this.directory = directory;
     }
@@ -85,7 +86,8 @@ public final class JvmDisk implements Disk {
             if (parent != null) {
                 forceDirectory(parent);
             }
-            // If it was there before, its lock has gone with it.
+            // If the directory existed before and was deleted, its lock file was deleted too, so the lock has to be
+            // taken again.
             unlock();
         }
         lock();
@@ -94,7 +96,10 @@ public final class JvmDisk implements Disk {
                 this, file, FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE));
     }
 
-    /** The directory stays locked until the operation has ended, even if the disk is closed meanwhile. */
+    /**
+     * Runs an operation unless the disk is closed. The directory stays locked until the operation has ended, even if
+     * the disk is closed meanwhile.
+     */
     private <T> T whileOpen(Operation<T> operation) throws IOException {
         synchronized (this) {
             if (closed) {
@@ -141,7 +146,7 @@ public final class JvmDisk implements Disk {
                 lock = file;
             }
         } catch (OverlappingFileLockException e) {
-            // A node of this process with another class loader has it.
+            // The lock is held by a node in this process that has another class loader.
         } finally {
             if (lock == null) {
                 file.close();
@@ -149,7 +154,10 @@ public final class JvmDisk implements Disk {
         }
     }
 
-    /** Waits up to two seconds for operations in progress. If they take longer, the last one releases the directory. */
+    /**
+     * Closes the disk, and waits up to two seconds for operations in progress. If they take longer, the last operation
+     * to finish unlocks the directory.
+     */
     @Override
     public synchronized void close() {
         closed = true;
@@ -219,7 +227,10 @@ public final class JvmDisk implements Disk {
         }
     }
 
-    /** Writes in pieces, since the JVM copies each write into direct memory that it keeps. */
+    /**
+     * Appends to a file channel. It writes in small pieces, because the JVM copies each write into a direct buffer of
+     * that size and then caches the buffer.
+     */
     private record ChannelAppender(JvmDisk disk, Path file, FileChannel channel) implements Appender {
         @Override
         public void write(ByteBuffer bytes) throws IOException {
@@ -237,7 +248,10 @@ public final class JvmDisk implements Disk {
             check();
         }
 
-        /** Writing to a file that somebody has deleted keeps working until the process ends. */
+        /**
+         * Checks that the file still exists and was not truncated. Writes would not reveal that, because writing to a
+         * deleted file keeps succeeding.
+         */
         @Override
         public void check() throws IOException {
             if (!Files.exists(file) || channel.size() < channel.position()) {

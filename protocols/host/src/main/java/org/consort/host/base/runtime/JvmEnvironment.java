@@ -29,7 +29,10 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The JVM's own threads, clock and random numbers. Its threads are daemons: a node does not keep a process alive. */
+/**
+ * The environment of a real node, which uses the JVM's threads, clock, random numbers and file system. Its threads are
+ * daemon threads, so a node does not keep a process alive.
+ */
 public final class JvmEnvironment implements Environment, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(JvmEnvironment.class);
@@ -44,13 +47,18 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     private final ScheduledExecutorService alarms;
     private final Map<String, List<?>> suspendedGroups;
 
-    /** Roles do not share threads: a late interrupt that was meant for a callback would close the file of a log. */
+    /**
+     * The thread pool of each role. Roles do not share threads, because a late interrupt that was meant for a callback
+     * would close the file channel of a log.
+     */
     private final Map<String, ThreadPoolExecutor> threadsByRole = new ConcurrentHashMap<>();
-    /** The latest of each group, in case the group does not end in time to close it. */
+    /**
+     * The latest disk of each group, so that this environment can close it if the group does not end in time to do so.
+     */
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
 
     /**
-     * Creates an environment whose files go to this directory.
+     * Creates an environment that stores its files in the given directory.
      *
      * @param keepsFiles false if the directory is only a temporary one
      */
@@ -63,7 +71,10 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         this(nodeName, dataDirectory, true, JvmCrashReporter.INSTANCE, suspendedGroups);
     }
 
-    /** Creates an environment for a node that can crash without its JVM, as in a test. */
+    /**
+     * Creates an environment with its own crash reporter, for a node that can crash while its JVM keeps running, as in
+     * a test.
+     */
     public JvmEnvironment(String nodeName, Path dataDirectory, boolean keepsFiles, CrashReporter crashReporter) {
         this(nodeName, dataDirectory, keepsFiles, crashReporter, new ConcurrentHashMap<>());
     }
@@ -101,10 +112,12 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     /**
-     * Any caller can cause a new thread. It must inherit nothing, or it would keep the class loaders on that caller's
-     * stack in memory.
+     * Creates a thread that inherits nothing from the calling thread. Any caller can cause a pool to start a thread,
+     * which would otherwise leak the class loaders on that caller's stack.
      */
-    @SuppressWarnings("removal") // Up to Java 23, a thread inherits an access control context.
+    // AccessController is needed because up to Java 23, a new thread inherits the access control context of its
+    // creator.
+    @SuppressWarnings("removal")
     private static Thread detachedThread(Runnable task) {
         Thread thread = AccessController.doPrivileged(
                 (PrivilegedAction<Thread>) () -> new Thread(null, task, "consort-pooled", 0, false));
@@ -155,7 +168,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public void await(CompletableFuture<?> future, long limitNanos) {
-        // A caller that closes a node in an interrupted thread still wants it to leave its groups.
+        // Ignores interrupts, because a node that is closed on an interrupted thread should still leave its groups
+        // gracefully.
         Blocking.awaitUninterruptibly(future, limitNanos);
     }
 
@@ -189,7 +203,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         return resolve(host, port);
     }
 
-    /** Implements {@link #addressesOf}, also for tools that run no node. */
+    /** Resolves a host name like {@link #addressesOf}. It is static so that tools can use it without running a node. */
     public static List<String> resolve(String host, String port) throws IOException {
         return DnsLookup.ofSystem().addressesOf(host).stream()
                 .map(ip -> (ip.indexOf(':') < 0 ? ip : "[" + ip + "]") + ":" + port)
@@ -211,7 +225,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
             return false;
         }
         try (Socket socket = new Socket()) {
-            // A socket that does not listen lets a starting node bind the same port.
+            // The socket is only bound and does not listen, so with this option a node that is just starting can still
+            // bind the same port.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(loopback.group(1), Integer.parseInt(loopback.group(2))));
             return true;
@@ -241,7 +256,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
             return;
         }
         alarms.shutdownNow();
-        // Not a shutdown, because a group that ends late still has futures to complete.
+        // The pools are not shut down, because a group that ends late still has futures to complete. Their idle threads
+        // end at once instead.
         threadsByRole.values().forEach(threads -> threads.setKeepAliveTime(0, TimeUnit.SECONDS));
         crashReporter.nodeClosed();
         disks.values().forEach(JvmDisk::close);

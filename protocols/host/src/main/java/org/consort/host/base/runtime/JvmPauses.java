@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the JVM's counters of garbage collection and processor time. A runtime image may lack the modules for them. Any
- * thread.
+ * Reads the JVM's counters for garbage collection time and processor time. It tolerates a runtime image that lacks the
+ * management modules. May be called from any thread.
  */
 final class JvmPauses {
 

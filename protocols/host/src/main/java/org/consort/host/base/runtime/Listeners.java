@@ -11,12 +11,16 @@ import org.consort.View;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A group's listeners. Thread-safe; reading costs nothing, since every change creates a new list. */
+/**
+ * The listeners that are registered with one group. It also remembers the latest view and state for new listeners, and
+ * how far messages were delivered, so that gaps can be reported. Thread-safe; reading needs no lock, because every
+ * change creates a new list.
+ */
 public final class Listeners {
 
     private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
 
-    /** The first entry of a log is the bootstrap node's view. */
+    /** The index of the first entry of a log, which is the view that contains only the bootstrap node. */
     private static final long BOOTSTRAP_INDEX = 1;
 
     private volatile List<Entry> all = List.of();
@@ -24,13 +28,16 @@ public final class Listeners {
     private Optional<View> view = Optional.empty();
     private Optional<Group.State> state = Optional.empty();
     private String stateWhy = "";
-    /** The log index up to which messages were delivered, by any incarnation. Group's thread. */
+    /**
+     * The log index up to which messages were delivered to the listeners, by any incarnation. Used only on the group's
+     * thread.
+     */
     private long deliveredIndex;
 
-    /** The timeline of the history in which that index is. Group's thread. */
+    /** The timeline to which {@code deliveredIndex} refers. Used only on the group's thread. */
     private long deliveredTimeline;
 
-    /** A registration. The same listener can have several. */
+    /** One registration of a listener. The same listener can be registered several times. */
     private static final class Entry {
         final GroupListener listener;
         final boolean wantsMessages;
@@ -41,7 +48,10 @@ public final class Listeners {
         }
     }
 
-    /** Adds a listener until the registration is closed. Throws what {@link GroupListener#wantsMessages} throws. */
+    /**
+     * Adds a listener until the registration is closed. Propagates any exception from
+     * {@link GroupListener#wantsMessages}.
+     */
     public Registration add(GroupListener listener) {
         Entry entry = new Entry(listener);
         change(entries -> entries.add(entry));
@@ -58,20 +68,20 @@ public final class Listeners {
                 .toList();
     }
 
-    /** Notifies all listeners of a view. On the callback thread. */
+    /** Notifies all listeners of a new view. Must be called on the callback thread. */
     public void view(View next) {
         view = Optional.of(next);
         each(l -> l.onView(next));
     }
 
-    /** Notifies all listeners of a state. On the callback thread. */
+    /** Notifies all listeners of a new state. Must be called on the callback thread. */
     public void state(Group.State next, String why) {
         state = Optional.of(next);
         stateWhy = why;
         each(l -> l.onState(next, why));
     }
 
-    /** Gives a new listener the latest view and state. On the callback thread. */
+    /** Notifies a new listener of the latest view and state. Must be called on the callback thread. */
     public void catchUp(GroupListener listener) {
         if (all.stream().anyMatch(entry -> entry.listener == listener)) {
             view.ifPresent(last -> call(listener, l -> l.onView(last)));
@@ -79,30 +89,42 @@ public final class Listeners {
         }
     }
 
-    /** The current listeners that want messages: if there are none, no message is copied. */
+    /**
+     * Returns the current listeners that want to receive messages. If there are none, the caller need not copy any
+     * message.
+     */
     public List<GroupListener> now() {
         return ofMessages;
     }
 
-    /** Whether the listeners were given the log's messages up to this index. Group's thread. */
+    /**
+     * Returns true if the log's messages up to the given index were already delivered to the listeners. Must be called
+     * on the group's thread.
+     */
     public boolean haveReceived(long index) {
         return index <= deliveredIndex;
     }
 
-    /** The index up to which the listeners were given the log's messages. Group's thread. */
+    /**
+     * Returns the index up to which the log's messages were delivered to the listeners. Must be called on the group's
+     * thread.
+     */
     public long receivedIndex() {
         return deliveredIndex;
     }
 
-    /** The listeners were given the messages up to this position. Group's thread. */
+    /**
+     * Records that the messages up to the given log position were delivered to the listeners. Must be called on the
+     * group's thread.
+     */
     public void receivedUpTo(long timeline, long index) {
         deliveredTimeline = timeline;
         deliveredIndex = index;
     }
 
     /**
-     * The listeners are about to get what follows this position. Reports a gap, unless they are at that position.
-     * Group's thread.
+     * Records that delivery continues after the given log position. Notifies the listeners of a gap, unless their last
+     * message was at exactly that position. Must be called on the group's thread.
      */
     public void continueAfter(long timeline, long index, Callbacks callbacks) {
         long after = deliveredIndex;
@@ -114,14 +136,14 @@ public final class Listeners {
         receivedUpTo(timeline, index);
     }
 
-    /** Calls all listeners. On the callback thread. */
+    /** Applies the call to all listeners. Must be called on the callback thread. */
     public void each(Consumer<GroupListener> call) {
         for (Entry entry : all) {
             call(entry.listener, call);
         }
     }
 
-    /** Calls one listener. An exception that it throws does not affect the others. */
+    /** Calls one listener. An exception that it throws is logged, and does not affect the other listeners. */
     public static void call(GroupListener listener, Consumer<GroupListener> call) {
         try {
             call.accept(listener);

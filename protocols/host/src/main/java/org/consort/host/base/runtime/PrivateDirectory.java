@@ -16,7 +16,7 @@ import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Directories that other users of the computer can neither read nor change. */
+/** Creates and checks directories that other users of the computer can neither read nor change. */
 public final class PrivateDirectory {
 
     private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
@@ -27,10 +27,10 @@ public final class PrivateDirectory {
     private PrivateDirectory() {}
 
     /**
-     * Creates a directory in one where everybody can create files, or checks that this user has created it. If it can't
-     * be created, nothing happens: the code that needs it reports the error.
+     * Creates a private directory inside a world-writable directory or, if it exists, checks that the current user owns
+     * it. A failure to create it is ignored, because the code that needs the directory reports the error.
      *
-     * @throws IOException if somebody else has created it, or if it is a link or not a directory
+     * @throws IOException if another user owns the directory, or if it is a link or not a directory
      */
     public static void require(Path directory) throws IOException {
         if (!hasOwners(directory)) {
@@ -45,7 +45,7 @@ public final class PrivateDirectory {
         }
     }
 
-    /** Creates a directory, and those above it, if they are missing. The permissions of the others stay as they are. */
+    /** Creates a private directory and its missing parents. The permissions of existing directories are not changed. */
     public static void create(Path directory) throws IOException {
         if (hasOwners(directory)) {
             Files.createDirectories(directory, OWNER_ONLY);
@@ -91,13 +91,17 @@ public final class PrivateDirectory {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
-    /** Java has no API for the user that the process runs as. */
+    /**
+     * Returns true if the given owner is the user that this process runs as. It compares file owners, because Java has
+     * no API for that user.
+     */
     private static boolean isOwn(UserPrincipal owner) throws IOException {
         Path process = Path.of("/proc/self");
         if (Files.exists(process) && Files.getOwner(process).equals(owner)) {
             return true;
         }
-        // There is no such directory, or it belongs to root, since this program has more rights than its user.
+        // Either /proc/self does not exist, or it belongs to root because this program has more privileges than its
+        // user.
         Path file = Files.createTempFile("consort", "");
         try {
             return Files.getOwner(file).equals(owner);

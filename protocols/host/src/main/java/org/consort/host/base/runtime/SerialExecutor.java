@@ -7,12 +7,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs tasks one at a time, in order, on threads that it shares with other executors. It occupies a thread only while
- * it has tasks, and gives that thread its name and the context class loader of its creator. Each task happens before
- * the next one. Thread-safe.
+ * it has tasks, and sets that thread's name to its own name, and the thread's context class loader to that of the
+ * executor's creator. Each task happens-before the next one. Thread-safe.
  */
 final class SerialExecutor implements Environment.TaskExecutor {
 
-    /** A thread that has not begun by then may have been lost to a full heap, so the next task asks for another one. */
+    /**
+     * How long to wait for a requested thread to start running tasks. After that, the request may have been lost
+     * because the heap was full, so the next task requests another thread.
+     */
     private static final long START_NANOS = 1_000_000_000L;
 
     private final String name;
@@ -58,7 +61,7 @@ final class SerialExecutor implements Environment.TaskExecutor {
         }
         thread.setContextClassLoader(classes);
         for (Runnable task = next(); task != null; task = next()) {
-            // The task before may have left its thread interrupted.
+            // Clears the interrupt flag, which the previous task may have left set.
             Thread.interrupted();
             try {
                 task.run();
@@ -73,11 +76,11 @@ final class SerialExecutor implements Environment.TaskExecutor {
         try {
             thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
         } catch (Throwable e) {
-            // The JVM ignores this too. The remaining tasks must still run.
+            // The JVM also ignores exceptions from an uncaught exception handler. The remaining tasks must still run.
         }
     }
 
-    /** Returns false if another thread is at it. */
+    /** Claims the queue for the calling thread. Returns false if another thread is already running the tasks. */
     private synchronized boolean beginDraining() {
         boolean isFirst = !isDraining;
         isDraining = true;

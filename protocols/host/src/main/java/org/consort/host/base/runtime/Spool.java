@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bytes that are written once and read at any offset: in memory while they are few, then in a temporary file, so that a
- * large state costs little memory. Used by one thread at a time.
+ * A buffer that is written sequentially, and can then be read at any offset. It keeps the first bytes in memory and the
+ * rest in a temporary file, so that a large state needs little memory. It must be used by one thread at a time.
  */
 public final class Spool extends OutputStream {
 
@@ -34,7 +34,7 @@ public final class Spool extends OutputStream {
     private @Nullable IOException failure;
     private boolean isClosed;
 
-    /** Creates an empty spool; if it needs a file, that is in this directory. */
+    /** Creates an empty spool that puts its temporary file, if it needs one, into the given directory. */
     public Spool(DataDirectory directory) {
         this(directory, MEMORY_LIMIT_BYTES);
     }
@@ -51,7 +51,7 @@ public final class Spool extends OutputStream {
         this.fallbackBytes = fallbackBytes;
     }
 
-    /** Continues with the content of a spool that was {@linkplain #detach detached}, for reading only. */
+    /** Creates a read-only spool from the content of a spool that was {@linkplain #detach detached}. */
     public static Spool attach(DataDirectory directory, List<?> parts) {
         Spool spool = new Spool(directory);
         spool.flushed = (Long) parts.get(0);
@@ -68,7 +68,8 @@ public final class Spool extends OutputStream {
     }
 
     /**
-     * Gives up the content without copying it. The result has only classes of the JDK, so it can outlive this class.
+     * Hands the content over to the caller without copying it, and closes this spool. The result consists only of JDK
+     * classes, so it can outlive the class loader of this class.
      */
     public List<?> detach() {
         List<Object> parts = new ArrayList<>(List.of(flushed, copy(open, 0, used)));
@@ -81,13 +82,14 @@ public final class Spool extends OutputStream {
         return parts;
     }
 
-    /** How many bytes were written. */
+    /** Returns how many bytes were written. */
     public long length() {
         return flushed + used;
     }
 
     /**
-     * Throws the exception with which the disk has failed a write, if any. The writer may have wrapped or ignored it.
+     * Rethrows the exception of a failed disk write, if there was one. The code that wrote to this spool may have
+     * wrapped or ignored that exception.
      */
     public void checkWritten() throws IOException {
         if (failure != null) {
@@ -128,7 +130,10 @@ public final class Spool extends OutputStream {
         used = 0;
     }
 
-    /** Returns false if the disk has failed, and all earlier pieces are now in memory. */
+    /**
+     * Writes the current piece to the file. If the disk fails and the fallback limit allows it, moves all earlier
+     * pieces back to memory and returns false.
+     */
     private boolean writePiece() throws IOException {
         try {
             if (file == null) {
@@ -167,10 +172,10 @@ public final class Spool extends OutputStream {
     }
 
     /**
-     * Reads from an offset.
+     * Reads bytes at the given offset.
      *
-     * @return at least one byte, at most this many; empty at the end
-     * @throws IOException also if this spool is closed
+     * @return between 1 and {@code most} bytes, or none at the end of the spool
+     * @throws IOException if the file can't be read, or this spool is closed
      */
     public byte[] read(long offset, int most) throws IOException {
         if (isClosed) {
@@ -200,7 +205,10 @@ public final class Spool extends OutputStream {
         return java.util.Arrays.copyOfRange(from, offset, offset + length);
     }
 
-    /** This spool as a stream for a model. Closing that stream does not discard what was written. */
+    /**
+     * Returns a stream through which a model can write to this spool. Closing that stream does not discard what was
+     * written.
+     */
     public OutputStream output() {
         return new OutputStream() {
             @Override
@@ -215,7 +223,7 @@ public final class Spool extends OutputStream {
         };
     }
 
-    /** Everything from the beginning on, read as a stream. */
+    /** Returns a stream that reads the spool from the beginning. */
     public InputStream open() {
         return new InputStream() {
             private long at;
@@ -253,7 +261,7 @@ public final class Spool extends OutputStream {
         };
     }
 
-    /** Closes a spool whose content nobody needs, and only logs a failure. */
+    /** Closes a spool whose content is no longer needed. A failure is logged and not thrown. */
     public void discard() {
         try {
             close();
@@ -262,7 +270,7 @@ public final class Spool extends OutputStream {
         }
     }
 
-    /** Releases memory and file. */
+    /** Releases the memory and deletes the temporary file. */
     @Override
     public void close() throws IOException {
         isClosed = true;

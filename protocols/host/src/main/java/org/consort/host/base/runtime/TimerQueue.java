@@ -3,7 +3,10 @@ package org.consort.host.base.runtime;
 import java.util.Comparator;
 import java.util.PriorityQueue;
 
-/** The timers that models have set, ordered by time, then by when they were set. Group's thread. */
+/**
+ * The timers that models have set, ordered by expiry time and then by the order in which they were set. Used only on
+ * the group's thread.
+ */
 public final class TimerQueue {
 
     /** Notifies a model that its timer has expired. */
@@ -21,7 +24,7 @@ public final class TimerQueue {
         queue.add(new Timer(atNanos, order++, slot, token));
     }
 
-    /** When the next is due; {@link Long#MAX_VALUE} if none is. */
+    /** Returns the expiry time of the next timer, or {@link Long#MAX_VALUE} if no timer is set. */
     public long next() {
         Timer first = queue.peek();
         return first == null ? Long.MAX_VALUE : first.atNanos();
@@ -35,7 +38,7 @@ public final class TimerQueue {
         }
     }
 
-    /** Removes the timers of one model, whose machine is gone. */
+    /** Removes the timers of one model, whose state machine has stopped. */
     public void clear(int slot) {
         queue.removeIf(alarm -> alarm.slot() == slot);
     }

@@ -15,9 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The worker threads of a group. While a task waits for a future, the pool uses one more thread, up to a limit. Then
- * tasks stay in the queue. If no task ends any more, the running ones may be waiting for queued ones. So reserve
- * threads take over the queue. When those are used up too, waiting throws. Thread-safe.
+ * The pool of worker threads on which a group runs user code that may block. While a task waits for a future, the pool
+ * adds a thread to compensate, up to a limit; beyond that limit, new tasks stay in the queue. If no task finishes for a
+ * while, the running tasks may be waiting for queued tasks, so reserve threads take over the queue to resolve the
+ * deadlock. When the reserve is exhausted too, waiting for a future throws an exception. Thread-safe.
  */
 final class WorkerPool implements Environment.TaskExecutor {
 
@@ -38,7 +39,10 @@ final class WorkerPool implements Environment.TaskExecutor {
     private final ForkJoinPool regular;
     private final ForkJoinPool reserve;
 
-    /** The pool is stalled as long as this many regular tasks have ended. */
+    /**
+     * The value of {@code ended} when a stall was last detected. The pool counts as stalled until another regular task
+     * ends.
+     */
     private volatile long stalledAt = -1;
 
     /**
@@ -100,12 +104,12 @@ final class WorkerPool implements Environment.TaskExecutor {
     }
 
     /**
-     * Runs the oldest task. After {@link #close} it runs all: that one may not be the task for which this call was
-     * accepted.
+     * Runs the oldest queued task. After {@link #close}, runs all queued tasks, because the oldest task may not be the
+     * one for which this call was scheduled, and no accepted task may be left behind.
      */
     private void runQueued() {
         for (Runnable task = tasks.poll(); task != null; task = regular.isShutdown() ? tasks.poll() : null) {
-            // The task before may have left its thread interrupted.
+            // Clears the interrupt flag, which the previous task may have left set.
             Thread.interrupted();
             task.run();
         }

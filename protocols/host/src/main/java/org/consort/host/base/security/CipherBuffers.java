@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import org.consort.spi.Slab;
 
-/** Direct memory for outgoing frames, reused when the transport has released it. On the channel's thread. */
+/**
+ * A pool of direct buffers for sealed outgoing frames. A buffer is reused when the transport has released it. Used only
+ * on the channel's thread.
+ */
 final class CipherBuffers {
 
     private static final int MIN_BYTES = 4 << 10;
@@ -24,12 +27,12 @@ final class CipherBuffers {
         }
     }
 
-    /** Rounds up to a power of two. */
+    /** Returns the buffer size for the given length: the next power of two, but at least the minimum size. */
     static int roomFor(int length) {
         return length <= MIN_BYTES ? MIN_BYTES : Integer.highestOneBit(length - 1) << 1;
     }
 
-    /** A slab with room for this many bytes, held once. */
+    /** Returns a slab with room for the given number of bytes, and a reference count of one. */
     Slab acquire(int length) {
         int room = roomFor(length);
         ByteBuffer memory = idle[Integer.numberOfTrailingZeros(room)].poll();

@@ -7,7 +7,10 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 
-/** Passes every event of a channel on to the next handler. A subclass overrides the events that concern it. */
+/**
+ * A base class for channel handlers that forwards every event to the next handler. A subclass overrides the events that
+ * it needs to intercept.
+ */
 public abstract class ForwardingChannelHandler implements ChannelHandler {
 
     protected final ChannelHandler next;

@@ -11,21 +11,22 @@ import javax.crypto.spec.SecretKeySpec;
 import org.consort.SecurityLevel;
 
 /**
- * Seals the frames of one link, or opens them: AES-GCM with the link's own key and a counter, which is not sent, since
- * a link keeps its frames whole and in order. So a sealed frame is accepted only once, in its place, on its link. At
- * {@link SecurityLevel#AUTHENTICATED} the frame itself stays readable.
+ * Seals (authenticates and encrypts) the frames of one link, or opens (verifies and decrypts) them. It uses AES-GCM
+ * with the link's own key, and a frame counter as the nonce. The counter is not sent, because a link delivers its
+ * frames whole and in order. So a sealed frame is accepted only once, at its position in the sequence, and on its own
+ * link. At {@link SecurityLevel#AUTHENTICATED}, the frame itself is not encrypted.
  *
- * <p>Works on arrays, for which JVMs have fast instructions. One thread at a time.
+ * <p>It works on arrays, for which JVMs have fast intrinsics. It must be used by one thread at a time.
  */
 final class FrameCipher {
 
-    /** By how many bytes a sealed frame is longer. */
+    /** The length of the authentication tag that sealing appends to a frame. */
     static final int TAG_BYTES = 16;
 
     private static final int NONCE_BYTES = 12;
     /**
-     * After this many frames, both ends continue with a key derived from the last one: far below what one key may seal
-     * (NIST SP 800-38D, 8.3).
+     * The number of frames after which both ends switch to a new key, derived from the previous key. This is far below
+     * the limit for one key (NIST SP 800-38D, 8.3).
      */
     static final long FRAMES_PER_KEY = 1L << 20;
 
@@ -49,8 +50,8 @@ final class FrameCipher {
     /**
      * Seals a frame in place.
      *
-     * @param bytes with room after the frame for {@link #TAG_BYTES}
-     * @param length of the frame, which begins at 0
+     * @param bytes the frame, followed by room for {@link #TAG_BYTES}
+     * @param length the length of the frame, which begins at index 0
      */
     void seal(byte[] bytes, int length) {
         try {
@@ -68,8 +69,8 @@ final class FrameCipher {
     /**
      * Opens a sealed frame in place.
      *
-     * @param length of the sealed frame, which begins at 0
-     * @return false if it is not what the other end has sealed as the next frame of this link
+     * @param length the length of the sealed frame, which begins at index 0
+     * @return false if the bytes are not the next frame that the other end of this link has sealed
      */
     boolean open(byte[] bytes, int length) {
         if (length < TAG_BYTES) {
@@ -90,9 +91,9 @@ final class FrameCipher {
     }
 
     /**
-     * The frame as it would be sent if it were encrypted, with its tag. A frame that is only authenticated gets the
-     * same tag: whoever could forge the one could forge the other. JVMs compute it faster than the tag of additional
-     * data, which they copy twice into fresh memory.
+     * Encrypts the frame into a scratch array only to compute its tag; the ciphertext is not sent. A frame that is only
+     * authenticated thus has the same tag as if it were encrypted, and is equally hard to forge. JVMs compute this
+     * faster than the tag of additional authenticated data, which they copy twice into fresh memory.
      */
     private byte[] unsent(byte[] bytes, int length) throws GeneralSecurityException {
         if (unsent.length < length + TAG_BYTES) {

@@ -16,14 +16,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How one node protects one group: the current {@link LinkPolicy}, and the channels that enforce it. Only the node's
- * configuration and its file of secrets change the policy (ADR 24). Thread-safe.
+ * The security state of one group at this node: the current {@link LinkPolicy}, and the channels that enforce it. Only
+ * the node's configuration and its secrets file can change the policy (ADR 24). Thread-safe.
  */
 public final class GroupSecurity {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupSecurity.class);
 
-    /** Differs from the roles of the handshake, in which a node proves its secret to anyone. */
+    /**
+     * The role under which records are signed. It must differ from the roles of the handshake, because in a handshake a
+     * node sends a proof of its secret to any peer.
+     */
     private static final String RECORD_ROLE = "record ";
 
     private final Runnable forged;
@@ -37,7 +40,7 @@ public final class GroupSecurity {
 
     private Reading lastReading = new Reading(Keyring.EMPTY, "");
 
-    /** The content of the file of secrets, or the reason why it can't be used. */
+    /** The result of reading the secrets file: its content, or the reason why it can't be used. */
     private record Reading(Keyring keyring, String error) {
 
         static Reading of(String file) {
@@ -55,7 +58,7 @@ public final class GroupSecurity {
     }
 
     /**
-     * Reads the file of secrets that the settings name.
+     * Creates the security state of a group, and reads the secrets file that the settings name.
      *
      * @param forged called for each frame that came over a protected link and failed authentication, and for each
      *     forged crash report
@@ -75,22 +78,22 @@ public final class GroupSecurity {
                 settings.secrets().isEmpty() ? Keyring.EMPTY : Keyring.read(Path.of(settings.secrets())));
     }
 
-    /** Returns a transport whose channels enforce the policy. Its name is its type. */
+    /** Wraps a transport so that its channels enforce the policy. The transport's type is used as its name. */
     public Transport over(Transport open) {
         return over(open.type(), open);
     }
 
-    /** Returns a transport of this name whose channels enforce the policy. */
+    /** Wraps the transport with the given name so that its channels enforce the policy. */
     public Transport over(String name, Transport open) {
         return new SecureTransport(name, open, this);
     }
 
-    /** Why the group must not use the transport of this name; empty if it may. */
+    /** Returns the reason why the group must not use the given transport, or empty if it may. */
     public Optional<String> refusal(String name, Transport transport) {
         return tlsRefusal(name, transport.verifiesNames()).or(() -> exposure(name, transport));
     }
 
-    /** Whether this node denies links on transports without TLS. */
+    /** Returns true if this node denies links on transports without TLS. */
     public boolean requiresTls() {
         return !tlsTransport.isEmpty();
     }
@@ -106,9 +109,9 @@ public final class GroupSecurity {
     }
 
     /**
-     * Why the group must not even open a channel on this transport; empty if it may. A channel that only lacks TLS
-     * stays open and denies all links, because a node that finds nobody at its seeds could bootstrap the group a second
-     * time.
+     * Returns the reason why the group must not even open a channel on the given transport, or empty if it may. A
+     * transport that merely lacks required TLS gets an open channel that denies all links, because another node that
+     * found no listener at its seeds could bootstrap the group a second time.
      */
     public Optional<String> exposure(String name, Transport transport) {
         SecuritySettings settings = settings();
@@ -127,10 +130,10 @@ public final class GroupSecurity {
     // ---- changes
 
     /**
-     * Applies other settings to the running member.
+     * Applies new security settings to the running member.
      *
-     * @return false if nothing was changed, because these settings need a rejoin
-     * @throws IllegalArgumentException as {@link #read} does
+     * @return false if nothing was changed, because the new settings require a rejoin
+     * @throws IllegalArgumentException in the same cases as {@link #read}
      */
     public synchronized boolean tighten(SecuritySettings next) {
         if (!settings().canTightenTo(next)) {
@@ -155,15 +158,15 @@ public final class GroupSecurity {
         }
     }
 
-    /** Notes whether the node's configuration has other security settings than those in effect. */
+    /** Records whether the configured security settings differ from the settings that are in effect. */
     public void setEditPending(boolean isPending) {
         isEditPending = isPending;
     }
 
     /**
-     * Reads the file of secrets again, and has the channels compare their links with the policy. Must be called
-     * periodically at a protected level, and may block. A change counts only when two calls in a row have seen it,
-     * because a half-written file would revoke secrets.
+     * Reads the secrets file again, and makes the channels check their links against the policy. Must be called
+     * periodically at any level other than {@code none}, and may block. A change takes effect only when two consecutive
+     * calls have read the same content, because a half-written file would revoke secrets.
      */
     public synchronized void refresh() {
         Reading reading = Reading.of(settings().secrets());
@@ -192,12 +195,12 @@ public final class GroupSecurity {
         }
     }
 
-    /** A number that changes with the settings and the secrets. */
+    /** Returns a number that changes whenever the settings or the secrets change. */
     public int version() {
         return version;
     }
 
-    /** The settings that are in effect. */
+    /** Returns the settings that are in effect. */
     public SecuritySettings settings() {
         return policy.settings();
     }
@@ -208,7 +211,7 @@ public final class GroupSecurity {
         return policy;
     }
 
-    /** The policy for the links of one transport. */
+    /** Returns the policy for the links of one transport. */
     LinkPolicy policy(String transport, boolean verifiesNames) {
         LinkPolicy current = policy;
         Optional<String> refusal = tlsRefusal(transport, verifiesNames);
@@ -253,7 +256,10 @@ public final class GroupSecurity {
                         .toList());
     }
 
-    /** The message of the condition {@code SECURITY_TRANSITION}; empty if there is no transition. */
+    /**
+     * Returns the message of the condition {@code SECURITY_TRANSITION}, or an empty string if no transition between
+     * security levels is in progress.
+     */
     public String transitionWarning() {
         SecuritySettings settings = settings();
         return settings.minimum() == settings.level()
@@ -262,7 +268,10 @@ public final class GroupSecurity {
                         + ". Remove the setting when all links are " + settings.level() + ": see 'consort group links'";
     }
 
-    /** The message of the condition {@code SECURITY_NOT_APPLIED}; empty if there is no such problem. */
+    /**
+     * Returns the message of the condition {@code SECURITY_NOT_APPLIED}, or an empty string if the configured settings
+     * and secrets are fully in effect.
+     */
     public String unappliedWarning() {
         if (isEditPending) {
             return "the configured security settings are not in effect, and this node still accepts level "
@@ -296,12 +305,12 @@ public final class GroupSecurity {
                 .toList();
     }
 
-    /** Whether this node accepts a change of the stack from a member of this name. */
+    /** Returns true if this node accepts a stack change that the member with the given name requests. */
     public boolean mayChange(String member) {
         return settings().operators().isEmpty() || settings().operators().contains(member);
     }
 
-    /** The reason for refusing a change from a member that is not an operator. */
+    /** Returns the message for refusing a change that a member requests which is not an operator. */
     public String onlyOperators(String member) {
         return "'" + member + "' is not among security.operators " + settings().operators();
     }

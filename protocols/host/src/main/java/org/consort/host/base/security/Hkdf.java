@@ -5,7 +5,7 @@ import java.security.GeneralSecurityException;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** Keys from other keys: HKDF with SHA-256, RFC 5869, for outputs of at most one block. */
+/** Derives keys with HKDF and SHA-256 (RFC 5869), for outputs of at most one block. */
 final class Hkdf {
 
     static final int BLOCK_BYTES = 32;
@@ -14,20 +14,23 @@ final class Hkdf {
     private Hkdf() {}
 
     /**
-     * Extracts and expands.
+     * Derives a key by the extract and expand steps of HKDF.
      *
-     * @param bytes how many are wanted, at most {@link #BLOCK_BYTES}
+     * @param bytes the length of the key, at most {@link #BLOCK_BYTES}
      */
     static byte[] derive(byte[] salt, byte[] material, String info, int bytes) {
         return java.util.Arrays.copyOf(expand(mac(salt, material), info.getBytes(StandardCharsets.UTF_8)), bytes);
     }
 
-    /** The first block of the expansion. */
+    /** Returns the first block of HKDF's expand step. */
     static byte[] expand(byte[] key, byte[] info) {
         return mac(key, info, new byte[] {1});
     }
 
-    /** HMAC-SHA256 over all parts, one after the other. An empty key is that of RFC 5869: zeros. */
+    /**
+     * Returns the HMAC-SHA256 of the concatenated parts. An empty key is replaced with zeros, as RFC 5869 specifies for
+     * a missing salt.
+     */
     static byte[] mac(byte[] key, byte[]... parts) {
         try {
             Mac mac = Mac.getInstance(ALGORITHM);

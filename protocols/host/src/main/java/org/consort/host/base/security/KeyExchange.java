@@ -21,10 +21,10 @@ import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handshake of a link. The two ends agree on a security level. Above level {@code none}, they then run an ephemeral
- * Diffie-Hellman exchange (X25519, RFC 7748), which each end authenticates with a MAC of the transcript under a shared
- * secret. The link's key is derived from the exchanged value, the secret and the transcript. This is Consort's own
- * design, and has had no outside review.
+ * Performs the security handshake of a link. The two ends agree on a security level. Above level {@code none}, they
+ * then run an ephemeral Diffie-Hellman exchange (X25519, RFC 7748), which each end authenticates with a MAC of the
+ * transcript under a shared secret. The link's key is derived from the exchanged value, the secret and the transcript.
+ * This is Consort's own design, and has had no outside review.
  *
  * <p>The opening and the challenge are both {@code version 1 | minimum level 1 | level 1 | nonce 32 | public key 44}.
  * The transcript includes the levels, so an attacker can't change them. An end at level {@code none} sends empty
@@ -34,13 +34,16 @@ final class KeyExchange implements LinkAuthenticator {
 
     /** Receives the results of handshakes. A key is empty at level {@code none}. */
     interface Listener {
-        /** A peer has confirmed a handshake of this node, for a link or a greeting. Any thread. */
+        /**
+         * Called when a peer has confirmed a handshake that this node started, either for a link or for a greeting. May
+         * be called on any thread.
+         */
         void confirmed(MemberId peer, Protection protection, SecurityLevel peerMinimum);
 
-        /** The link to this peer is up. Channel's thread. */
+        /** Called on the channel's thread when the link to the peer is up. */
         void outgoing(MemberId peer, Protection protection, byte[] key);
 
-        /** The link from this peer is up. Channel's thread. */
+        /** Called on the channel's thread when the link from the peer is up. */
         void incoming(MemberId peer, Protection protection, byte[] key);
     }
 
@@ -54,7 +57,7 @@ final class KeyExchange implements LinkAuthenticator {
     private static final String ACCEPTED = "accepted ";
     private static final byte[] EMPTY = {};
 
-    /** On the wire, a level is its position in this list. */
+    /** The security levels in wire order: a level is encoded as its index in this list. */
     private static final List<SecurityLevel> LEVELS =
             List.of(SecurityLevel.NONE, SecurityLevel.AUTHENTICATED, SecurityLevel.ENCRYPTED);
 
@@ -68,7 +71,8 @@ final class KeyExchange implements LinkAuthenticator {
     }
 
     /**
-     * Loads the algorithms, which would stall the group's thread in the first handshake.
+     * Loads the cryptographic algorithms in advance, because loading them in the first handshake would stall the
+     * group's thread.
      *
      * @throws IllegalArgumentException if the curve is missing. Before Java 22, {@code jlink} omits it by default
      */
@@ -98,7 +102,7 @@ final class KeyExchange implements LinkAuthenticator {
         return all.array();
     }
 
-    /** A digest of parts, each with its length before it. */
+    /** Returns the SHA-256 digest of the parts, each prefixed with its length. */
     static byte[] digest(byte[]... parts) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -113,8 +117,8 @@ final class KeyExchange implements LinkAuthenticator {
     }
 
     /**
-     * The secrets of an exchange, which nobody may learn later. The link keeps the exchange for as long as it is up, so
-     * none of them stays in it.
+     * The ephemeral secrets of one key exchange. For forward secrecy, each is cleared as soon as it has been used,
+     * because the link references the exchange for as long as it is up.
      */
     private static final class Ephemeral {
         private @Nullable KeyPair pair;
@@ -122,7 +126,7 @@ final class KeyExchange implements LinkAuthenticator {
 
         /** Generates the key pair, and returns the opening or the challenge. */
         byte[] begin(SecuritySettings settings) {
-            // Not from the environment, whose random numbers are predictable in a simulation.
+            // The nonce does not come from the environment, whose random numbers are predictable in a simulation.
             byte[] nonce = new byte[NONCE_BYTES];
             new SecureRandom().nextBytes(nonce);
             byte[] header = {VERSION, (byte) LEVELS.indexOf(settings.minimum()), (byte) LEVELS.indexOf(settings.level())
@@ -131,7 +135,7 @@ final class KeyExchange implements LinkAuthenticator {
             return join(header, nonce, pair.getPublic().getEncoded());
         }
 
-        /** Takes the public key from the peer's opening or challenge. */
+        /** Computes the shared Diffie-Hellman secret from the public key in the peer's opening or challenge. */
         void agree(byte[] token) throws Denied {
             KeyPair own = pair;
             pair = null;
@@ -157,7 +161,7 @@ final class KeyExchange implements LinkAuthenticator {
             Arrays.fill(material, (byte) 0);
         }
 
-        /** The link's key; it can be taken only once. */
+        /** Returns the link's key and forgets it, so it can be taken only once. */
         byte[] take() {
             byte[] key = secret;
             secret = EMPTY;
@@ -175,7 +179,7 @@ final class KeyExchange implements LinkAuthenticator {
 
         static final Levels NONE = new Levels(SecurityLevel.NONE, SecurityLevel.NONE);
 
-        /** Checks the form of an opening or a challenge that is not empty, and reads its levels. */
+        /** Checks the format of a non-empty opening or challenge, and reads its levels. */
         static Levels of(byte[] token) throws Denied {
             if (token.length != HEADER_BYTES + NONCE_BYTES + PUBLIC_BYTES || token[0] != VERSION) {
                 throw new Denied("it uses a different handshake");
@@ -206,7 +210,7 @@ final class KeyExchange implements LinkAuthenticator {
         private final Ephemeral own = new Ephemeral();
         private final byte[] opening;
 
-        /** A peer that responds without a challenge is at level {@code none}. */
+        /** The levels that the peer accepts. They stay at {@code none} if the peer responds without a challenge. */
         private Levels peerLevels = Levels.NONE;
 
         private byte[] proofDigest = EMPTY;

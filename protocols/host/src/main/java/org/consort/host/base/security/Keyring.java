@@ -10,17 +10,22 @@ import java.util.regex.Pattern;
 import org.consort.internal.PrivateFile;
 
 /**
- * The secrets that a node accepts, in the order of its file of lines {@code NAME = SECRET}. As in Consul's keyring, the
- * node dials with the first secret.
+ * The secrets that a node accepts for a group, in the order of its secrets file, whose lines have the form {@code NAME
+ * = SECRET}. As in Consul's keyring, the node uses the first secret for the links that it dials.
  */
 record Keyring(List<Entry> entries) {
 
     static final Keyring EMPTY = new Keyring(List.of());
 
-    /** A proof is checked against every secret, so this limits the work that a stranger can cause. */
+    /**
+     * The maximum number of secrets. A proof is checked against every secret, so this limits the work that an
+     * unauthenticated peer can cause.
+     */
     private static final int MAX_SECRETS = 16;
 
-    /** A shorter secret could be guessed by anybody who has seen one handshake. */
+    /**
+     * The minimum length of a secret. A shorter secret could be guessed offline by anybody who has seen one handshake.
+     */
     private static final int MIN_CHARACTERS = 32;
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
@@ -28,10 +33,10 @@ record Keyring(List<Entry> entries) {
     record Entry(String name, Secret secret) {}
 
     /**
-     * Reads a file.
+     * Reads a secrets file.
      *
-     * @throws IllegalArgumentException if it is not there, can be read by others, or has a malformed line; the message
-     *     contains no secret
+     * @throws IllegalArgumentException if the file does not exist, is readable by other users, or has a malformed line;
+     *     the message contains no secret
      */
     static Keyring read(Path file) {
         Map<String, Entry> byName = new LinkedHashMap<>();
@@ -76,17 +81,17 @@ record Keyring(List<Entry> entries) {
         return new IllegalArgumentException("the secrets file " + file + " " + why);
     }
 
-    /** The secret with which this node dials. */
+    /** Returns the first secret, which this node uses for the links that it dials. */
     Secret primary() {
         return entries.get(0).secret();
     }
 
-    /** The first secret that matches. */
+    /** Returns the first secret that matches the predicate. */
     Optional<Secret> find(Predicate<Secret> matches) {
         return entries.stream().map(Entry::secret).filter(matches).findFirst();
     }
 
-    /** Empty if the keyring does not have this secret. */
+    /** Returns the name of the given secret, or empty if the keyring does not have it. */
     Optional<String> nameOf(Secret secret) {
         return entries.stream()
                 .filter(entry -> entry.secret().equals(secret))

@@ -6,8 +6,8 @@ import org.consort.SecurityLevel;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * Which links a node accepts for a group. It follows from the node's settings and its file of secrets alone, and never
- * from what a peer or the log says. Immutable.
+ * Decides which links a node accepts for a group. The policy depends only on the node's settings and its secrets file,
+ * and never on data from a peer or from the log. Immutable.
  *
  * @param transportRefusal why no link is accepted on the transport that this policy is for; empty if links are accepted
  */
@@ -17,7 +17,7 @@ record LinkPolicy(String group, SecuritySettings settings, Keyring keyring, Opti
         this(group, settings, keyring, Optional.empty());
     }
 
-    /** The protection of an outgoing link, unless the peer has a weaker level. */
+    /** Returns the protection that an outgoing link gets, unless the peer only supports a weaker level. */
     Protection preferred() {
         return settings.level() == SecurityLevel.NONE
                 ? Protection.NONE
@@ -37,7 +37,10 @@ record LinkPolicy(String group, SecuritySettings settings, Keyring keyring, Opti
         return level;
     }
 
-    /** Whether a link may carry frames. Its handshake may have followed an earlier policy. */
+    /**
+     * Returns true if a link with the given protection may carry frames. The link's handshake may have taken place
+     * under an earlier policy.
+     */
     boolean permits(MemberId peer, Protection protection) {
         return transportRefusal.isEmpty()
                 && isListed(peer)
@@ -56,7 +59,10 @@ record LinkPolicy(String group, SecuritySettings settings, Keyring keyring, Opti
                 .orElseThrow(() -> new Denied("its first secret is none of this node's secrets " + keyring.names()));
     }
 
-    /** Enforces {@code security.members}, and the refusal of a transport on which a peer could claim any name. */
+    /**
+     * Denies a peer that is not listed in {@code security.members}. Also denies every peer on a refused transport,
+     * where a peer could claim any name.
+     */
     void requireListed(MemberId peer) throws Denied {
         if (transportRefusal.isPresent()) {
             throw new Denied(transportRefusal.get());

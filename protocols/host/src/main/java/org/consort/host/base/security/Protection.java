@@ -4,7 +4,7 @@ import java.util.Optional;
 import org.consort.SecurityLevel;
 
 /**
- * What the two ends of a link have agreed on in their handshake.
+ * The security level and the secret that the two ends of a link have agreed on in their handshake.
  *
  * @param secret empty at level {@code none}
  */

@@ -10,7 +10,10 @@ record Secret(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Proves the knowledge of this secret. A proof is valid only for one group, role and transcript. */
+    /**
+     * Returns a MAC that proves knowledge of this secret. The proof is valid only for the given group, role and
+     * transcript.
+     */
     byte[] prove(String group, String role, byte[] transcript) {
         byte[] key = Hkdf.derive(new byte[0], bytes(), "consort proof " + group, Hkdf.BLOCK_BYTES);
         return Hkdf.mac(key, role.getBytes(StandardCharsets.UTF_8), transcript);

@@ -24,12 +24,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The security stage of one channel: seals outgoing frames, opens incoming frames, and closes a link on which a frame
- * fails authentication. On the channel's thread, unless a method says otherwise.
+ * The security layer of one channel. It seals outgoing frames, opens incoming frames, and closes a link on which a
+ * frame fails authentication. Runs on the channel's thread, unless a method is documented otherwise.
  *
  * <p>The {@link LinkPolicy} may change while links are up. A link that the policy no longer permits carries no further
  * frame, and is closed. A link that is permitted, but lacks the preferred level or secret, is replaced only after a
- * greeting has shown that the peer accepts the new handshake. So a peer that gets a new secret late is not cut off.
+ * greeting (a trial handshake) has shown that the peer accepts the new handshake. So a peer that gets a new secret late
+ * is not cut off.
  */
 final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Listener {
 
@@ -44,7 +45,10 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
     private final Map<MemberId, SecureLink> outgoing = new ConcurrentHashMap<>();
     private final Map<MemberId, SecureLink> incoming = new ConcurrentHashMap<>();
 
-    /** The peers that this stage is greeting, by address. The handler does not see the answers. */
+    /**
+     * The peers with which a trial handshake is in progress, by address. The results are not passed on to the next
+     * handler.
+     */
     private final Map<String, MemberId> probes = new HashMap<>();
 
     private final Frame sealed = new Frame();
@@ -76,13 +80,13 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         volatile boolean hasDeniedProbe;
     }
 
-    /** Sets the channel that this one secures. */
+    /** Sets the underlying channel that this channel secures. */
     SecureChannel over(Channel channel) {
         inner = channel;
         return this;
     }
 
-    /** The current policy for the links of this channel. Any thread. */
+    /** Returns the current policy for the links of this channel. May be called from any thread. */
     LinkPolicy policy() {
         return security.policy(transport, verifiesNames);
     }
@@ -128,7 +132,9 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     // ---- changes of the policy
 
-    /** Has the channel's thread compare the links with the policy. Any thread. */
+    /**
+     * Schedules a check of all links against the current policy on the channel's thread. May be called from any thread.
+     */
     void reconcileSoon() {
         try {
             thread().execute(this::reconcile);
@@ -191,7 +197,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
 
     // ---- the status; any thread
 
-    /** The links that may carry frames now. */
+    /** Returns the links that the current policy permits to carry frames. */
     Stream<SecurityStatus.Link> links() {
         LinkPolicy policy = policy();
         return Stream.concat(links(policy, true), links(policy, false));
@@ -211,21 +217,21 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         return all.build();
     }
 
-    /** The peers that accepted level {@code none} at their last handshake with this node. */
+    /** Returns the peers that still accepted level {@code none} at their last handshake with this node. */
     Stream<MemberId> unprotectedPeers() {
         return destinations.entrySet().stream()
                 .filter(each -> each.getValue().acceptsNone)
                 .map(Map.Entry::getKey);
     }
 
-    /** The names of the peers whose links can't be replaced, because they deny a new handshake. */
+    /** Returns the names of the peers whose links can't be replaced, because these peers deny a new handshake. */
     Stream<String> denyingPeers() {
         return destinations.entrySet().stream()
                 .filter(each -> each.getValue().hasDeniedProbe)
                 .map(each -> each.getKey().name());
     }
 
-    // ---- out
+    // ---- outgoing frames
 
     @Override
     public Offer offer(MemberId to, Frame frame) {
@@ -238,7 +244,8 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         }
         int length = frame.length();
         if (length > request.frameLimitBytes()) {
-            // Checked before it is sealed: a frame that has a number must be sent.
+            // The size is checked before the frame is sealed, because a frame that has used up a counter value must be
+            // sent.
             throw new IllegalArgumentException("a frame of " + length + " bytes; group '" + request.group()
                     + "' opened this channel for at most " + request.frameLimitBytes());
         }
@@ -252,7 +259,8 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         slab.bytes().put(0, bytes, 0, length + FrameCipher.TAG_BYTES);
         Offer offer = send(to, slab, length + FrameCipher.TAG_BYTES);
         if (offer == Offer.BUSY) {
-            // No number is used twice, so the frame that has it must be the next one sent.
+            // Keeps the sealed frame. A counter value is never used twice, so this frame must be the next one that is
+            // sent.
             link.waiting = slab;
             link.waitingLength = length + FrameCipher.TAG_BYTES;
             return Offer.ACCEPTED;
@@ -339,7 +347,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         return inner().releaseSlabs();
     }
 
-    // ---- in
+    // ---- incoming frames
 
     @Override
     public void frame(MemberId from, Slab slab, int offset, int length) {
@@ -354,7 +362,8 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         byte[] bytes = scratch(length);
         slab.bytes().get(offset, bytes, 0, length);
         if (!link.cipher.open(bytes, length)) {
-            // Either the frame was changed, or one before it is missing: nothing that follows can be opened.
+            // Either the frame was modified, or an earlier frame is missing. No later frame on this link can be opened
+            // either.
             incoming.remove(from);
             security.countForgery();
             LOG.warn(
@@ -417,7 +426,8 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         } catch (LinkAuthenticator.Denied e) {
             security.countForgery();
             if (!warned) {
-                // Once: anybody who can reach the port can cause this. The counter has the number.
+                // Logged only once, because anybody who can reach the port can cause this. The counter of forged frames
+                // has the total.
                 warned = true;
                 LOG.warn(
                         "CONSORT-H802 group={} a report that {} has crashed is ignored: {}",

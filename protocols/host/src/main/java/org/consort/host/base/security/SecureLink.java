@@ -6,15 +6,15 @@ import org.consort.SecurityLevel;
 import org.consort.spi.Slab;
 import org.jspecify.annotations.Nullable;
 
-/** The security state of one link that is up. Channel's thread, except for {@link #protection}. */
+/** The security state of one link that is up. Used only on the channel's thread, except for {@link #protection}. */
 final class SecureLink {
 
     final Protection protection;
 
-    /** Null at level {@code none}. */
+    /** The cipher for the link's frames, or null at level {@code none}. */
     final @Nullable FrameCipher cipher;
 
-    /** The one sealed frame for which an outgoing link had no room. */
+    /** The sealed frame that is waiting because the outgoing link had no room for it, or null if there is none. */
     @Nullable
     Slab waiting;
 
@@ -24,7 +24,7 @@ final class SecureLink {
     private @Nullable LinkPolicy checkedPolicy;
     private boolean isRevoked;
 
-    /** Creates a link, and erases the array with its key. */
+    /** Creates the state of a link, and overwrites the given key array with zeros. */
     SecureLink(MemberId peer, Protection protection, byte[] key) {
         this.peer = peer;
         this.protection = protection;
@@ -32,13 +32,17 @@ final class SecureLink {
         Arrays.fill(key, (byte) 0);
     }
 
-    /** A link of a transport that has not used the authenticator. */
+    /** Returns the state of an unprotected link, for a transport that has not run the handshake. */
     static SecureLink unprotected(MemberId peer) {
         return new SecureLink(peer, Protection.NONE, new byte[0]);
     }
 
-    /** Whether the link may carry a frame. A refusal is final, because a link must not skip frames. */
-    @SuppressWarnings("ReferenceEquality") // This runs for each frame.
+    /**
+     * Returns true if the policy permits this link to carry a frame. A refusal is permanent, because a link must not
+     * skip frames.
+     */
+    // Policies are compared by identity, because this method runs for each frame.
+    @SuppressWarnings("ReferenceEquality")
     boolean isPermittedBy(LinkPolicy policy) {
         if (policy != checkedPolicy) {
             checkedPolicy = policy;

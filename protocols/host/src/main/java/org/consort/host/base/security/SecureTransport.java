@@ -7,7 +7,7 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 
-/** A transport as one group uses it: each channel has a {@link SecureChannel} in front of it. */
+/** Wraps a transport for one group, and puts a {@link SecureChannel} in front of each channel that the group opens. */
 final class SecureTransport implements Transport {
 
     private final String name;
@@ -40,7 +40,8 @@ final class SecureTransport implements Transport {
                 request.frameLimitBytes() + FrameCipher.TAG_BYTES,
                 request.probeNanos(),
                 Optional.of(guard));
-        // The handler may not have been called yet, but the caller can use the channel already.
+        // Sets the underlying channel here too, because the caller may use the channel before the handler is notified
+        // that it has opened.
         return channel.over(open.open(guarded, channel));
     }
 

@@ -9,10 +9,10 @@ import org.consort.spi.Settings;
  *
  * @param level the level of a link if the peer supports it
  * @param minimum the weakest level that this node accepts; weaker than {@code level} only during a transition
- * @param secrets the file of secrets; empty if there is none
+ * @param secrets the path of the secrets file; empty if there is none
  * @param members names of the allowed members; empty to allow every name
  * @param operators names of the members that may change the stack; empty for all members
- * @param unprotected whether the group may be on a port that other machines reach, without protection
+ * @param unprotected whether the group may run without protection on a port that other machines can reach
  */
 public record SecuritySettings(
         SecurityLevel level,
@@ -69,10 +69,11 @@ public record SecuritySettings(
     }
 
     /**
-     * Whether a member can change to the next settings without a rejoin. They must allow no weaker link, because the
-     * member's transports were checked against the present settings. They must also accept the present level, because
-     * the member would otherwise be cut off without having left the group. The lists of names apply at once: a rejoin
-     * waits for its turn, so a member could delay its own removal.
+     * Returns true if a running member can change to the next settings without a rejoin. The next settings must not
+     * allow a weaker link, because the member's transports were checked against the current settings. They must also
+     * accept the current level, because the member would otherwise be cut off without having left the group. Changes to
+     * the lists of members and operators never need a rejoin: nodes rejoin one at a time, so a member could otherwise
+     * delay its own removal.
      */
     boolean canTightenTo(SecuritySettings next) {
         return !next.level.isWeakerThan(level)

@@ -7,9 +7,10 @@ import org.consort.SecurityLevel;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
 /**
- * The content of a crash report with a proof that its author knows a secret of the group: {@code length of the content
- * 2 | content | proof}. A member signs its report while it runs, so there is no challenge, and a report can be
- * repeated. That does no harm, since it names one incarnation. At level {@code none}, the proof is empty.
+ * Signs and verifies the content of a crash report, with a proof that its author knows a secret of the group:
+ * {@code length of the content 2 | content | proof}. A member signs its report in advance, so there is no challenge,
+ * and a report can be replayed. That is harmless, because the report refers to only one incarnation. At level
+ * {@code none}, the proof is empty.
  */
 final class SignedReport {
 
@@ -31,7 +32,7 @@ final class SignedReport {
     }
 
     /**
-     * Returns the content of a report.
+     * Verifies a signed report, and returns its content.
      *
      * @throws Denied if this node requires a proof, and the proof is not valid
      */

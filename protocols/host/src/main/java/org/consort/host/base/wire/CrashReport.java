@@ -9,14 +9,15 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * What the other members need to know about a member that has died: how far it took part in the group, and without whom
- * the group may have continued with its consent. Members that wait for a dead one then know whether they may continue.
+ * The facts that the other members need about a member that has died: the last epoch and view in which it took part,
+ * and which members it had agreed to continue without. Members that are waiting for the dead member use them to decide
+ * whether they may continue.
  *
- * @param member that has died
- * @param epoch in which it was last
- * @param timeline of the last view that it was in
- * @param number of that view; 0 for a joiner that gave up before it was in any, see {@link #ofJoiner}
- * @param leftOut ordinals of the members of that view without which the group may have continued
+ * @param member the member that has died
+ * @param epoch the last epoch that the member was in
+ * @param timeline the timeline of the member's last view
+ * @param number the number of that view; 0 for a joiner that gave up before it was in any view, see {@link #ofJoiner}
+ * @param leftOut the ordinals of the members of that view without which the group may have continued
  */
 public record CrashReport(
         MemberId member, long epoch, long timeline, long number, Set<Integer> leftOut, boolean isRetained) {
@@ -28,24 +29,26 @@ public record CrashReport(
     }
 
     /**
-     * The report of a joiner that ends. Only the joiner itself can know that it took part in nothing: its process could
-     * be killed right after it has entered a view.
+     * Returns the report of a joiner that gives up before it has entered a view. Only the joiner itself may send this
+     * report, and not its crash reporter, because its process could be killed right after it has entered a view.
      */
     public static CrashReport ofJoiner(MemberId member, long epoch, long timeline) {
         return new CrashReport(member, epoch, timeline, 0, Set.of(), false);
     }
 
-    /** This report, for a member whose node has retained the group's state. */
+    /** Returns a copy of this report which states that the member's node has retained the group's state. */
     public CrashReport retained() {
         return new CrashReport(member, epoch, timeline, number, leftOut, true);
     }
 
-    /** This report, for the case that the whole process has died and its retained state is lost. */
+    /**
+     * Returns a copy of this report for the case that the whole process has died, so that its retained state is lost.
+     */
     public CrashReport ofProcess() {
         return new CrashReport(member, epoch, timeline, number, leftOut, false);
     }
 
-    /** Whether the dead member was in no view, and answered no frame of a protocol. */
+    /** Returns true if the dead member was never in a view, and never answered a protocol frame. */
     public boolean isOfJoiner() {
         return number == 0;
     }
@@ -58,9 +61,9 @@ public record CrashReport(
     }
 
     /**
-     * Reads one, after which more may follow.
+     * Reads a report. The input may contain further data after it.
      *
-     * @throws MalformedException if it is malformed
+     * @throws MalformedException if the report is malformed
      */
     public static CrashReport read(ByteReader in) {
         MemberId member = in.getId();
@@ -75,12 +78,13 @@ public record CrashReport(
     }
 
     /**
-     * Whether the dead member has certainly not helped the group to continue without another one. A member in a later
-     * epoch or view has passed everything that was decided before.
+     * Returns true if the dead member has certainly not helped the group to continue without the given member. If the
+     * given member is in a later epoch or view than the dead member, it has already applied everything that was decided
+     * before.
      *
-     * @param other the other member
-     * @param present the view that the other member is in
-     * @param presentEpoch its epoch
+     * @param other the given member
+     * @param present the view that the given member is in
+     * @param presentEpoch the epoch that the given member is in
      */
     public boolean showsContact(MemberId other, View present, long presentEpoch) {
         return epoch <= presentEpoch

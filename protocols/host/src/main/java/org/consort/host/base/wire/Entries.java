@@ -4,38 +4,50 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The layout of a block: entries, one after the other, each {@code [int length][byte kind][int target][long
- * seq][payload]}, little-endian.
+ * Reads and writes the entries of a block. A block is a sequence of entries, each {@code [int length][byte kind][int
+ * target][long seq][payload]}, little-endian.
  *
- * <p>Lengths count the payload alone. Sequence numbers in a block are consecutive.
+ * <p>The length counts only the payload. The sequence numbers in a block are consecutive.
  */
 public final class Entries {
 
-    /** For the model whose name the target is a hash of; target {@link #MESSAGE_TARGET} for listeners. */
+    /**
+     * The kind of entry that holds a message. Its target is the hash of a model's name, or {@link #MESSAGE_TARGET} for
+     * the listeners.
+     */
     public static final int MESSAGE = 1;
     /**
-     * Part of a message too large for one block: [int whole length][int offset of this part][byte kind it is][bytes].
+     * The kind of entry that holds a part of a message that is too large for one block: [int length of the message][int
+     * offset of this part][bytes].
      */
     public static final int FRAGMENT = 2;
-    /** Answers to a vote: [long vote][count]([int ordinal][bytes])… */
+    /** The kind of entry that holds the members' answers to a vote: [long vote][count]([int ordinal][bytes])… */
     public static final int TALLY = 3;
-    /** A proposal of another stack, or an answer to one: see {@link StackEntry}. */
+    /**
+     * The kind of entry that holds a proposal to change the stack, or an answer to such a proposal; see
+     * {@link StackEntry}.
+     */
     public static final int STACK = 4;
-    /** No content: when it is delivered, its member has everything that was acknowledged before it was submitted. */
+    /**
+     * The kind of entry that serves as an empty barrier. When the submitting member delivers it, that member has
+     * applied everything that was acknowledged before the barrier was submitted.
+     */
     public static final int BARRIER = 5;
-    /** The versions that a member supports, or a request to raise the version levels. */
+    /** The kind of entry that holds the versions that a member supports, or a request to raise the version levels. */
     public static final int VERSIONS = 6;
 
-    /** Bytes before an entry's payload. */
+    /** The length of the header that precedes an entry's payload, in bytes. */
     public static final int HEADER = 4 + 1 + 4 + 8;
-    /** Bytes of a fragment's payload before its part of the message. */
+    /**
+     * The length of the header at the start of a fragment's payload, which precedes the fragment's part of the message.
+     */
     public static final int FRAGMENT_HEADER = 4 + 4;
 
-    /** The built-in target: {@code Group.submit} and listeners. */
+    /** The target of the messages that are submitted with {@code Group.submit} and delivered to the listeners. */
     public static final int MESSAGE_TARGET = 0;
     /**
-     * Like {@link #MESSAGE_TARGET}, for messages that are delivered once for each id: [byte length][id] precedes the
-     * message.
+     * Like {@link #MESSAGE_TARGET}, but for messages that are deduplicated by an ID. The message is preceded by [byte
+     * length][id].
      */
     public static final int ONCE_TARGET = 1;
 
@@ -44,46 +56,46 @@ public final class Entries {
 
     private Entries() {}
 
-    /** Length of the payload of the entry that begins here. */
+    /** Returns the payload length of the entry at the given offset. */
     public static int length(ByteBuffer bytes, int at) {
         return bytes.getInt(at);
     }
 
-    /** Kind of the entry that begins here. */
+    /** Returns the kind of the entry at the given offset. */
     public static int kind(ByteBuffer bytes, int at) {
         return bytes.get(at + 4);
     }
 
-    /** Target of the entry that begins here. */
+    /** Returns the target of the entry at the given offset. */
     public static int target(ByteBuffer bytes, int at) {
         return bytes.getInt(at + 5);
     }
 
-    /** Sequence number of the entry that begins here. */
+    /** Returns the sequence number of the entry at the given offset. */
     public static long seq(ByteBuffer bytes, int at) {
         return bytes.getLong(at + 9);
     }
 
-    /** Writes the length of the payload of the entry that begins here. */
+    /** Writes the payload length of the entry at the given offset. */
     public static void length(ByteBuffer bytes, int at, int length) {
         bytes.putInt(at, length);
     }
 
-    /** Writes the kind and the target of the entry that begins here. */
+    /** Writes the kind and the target of the entry at the given offset. */
     public static void address(ByteBuffer bytes, int at, int kind, int target) {
         bytes.put(at + 4, (byte) kind);
         bytes.putInt(at + 5, target);
     }
 
-    /** Writes the sequence number of the entry that begins here. */
+    /** Writes the sequence number of the entry at the given offset. */
     public static void seq(ByteBuffer bytes, int at, long seq) {
         bytes.putLong(at + 9, seq);
     }
 
     /**
-     * Checks that a range is exactly this many entries with consecutive sequence numbers.
+     * Checks that a range of bytes consists of exactly the given number of entries, with consecutive sequence numbers.
      *
-     * @return why it is not; empty if all is well
+     * @return a description of the defect, or an empty string if the range is valid
      */
     public static String fault(ByteBuffer bytes, int offset, int length, int entries) {
         int at = offset;
@@ -106,7 +118,7 @@ public final class Entries {
         return at == end ? "" : (end - at) + " bytes after the last entry";
     }
 
-    /** FNV-1a of a model's name: what entries carry instead of it. */
+    /** Returns the FNV-1a hash of a model's name, which entries carry as their target instead of the name. */
     public static int hash(String name) {
         int hash = FNV_OFFSET;
         for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
@@ -115,7 +127,7 @@ public final class Entries {
         return hash;
     }
 
-    /** A message with the id before it, as {@link #ONCE_TARGET} has it: a copy. */
+    /** Returns a copy of the message with its ID prepended, in the format for {@link #ONCE_TARGET}. */
     public static ByteBuffer once(String id, ByteBuffer message) {
         byte[] name = id.getBytes(StandardCharsets.US_ASCII);
         return ByteBuffer.allocate(1 + name.length + message.remaining())

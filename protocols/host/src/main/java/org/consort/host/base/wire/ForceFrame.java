@@ -13,18 +13,21 @@ import org.consort.spi.MalformedException;
  */
 public sealed interface ForceFrame {
 
-    /** The largest number of member names: those of two views, and the voters. */
+    /** The maximum number of member names in a frame, which is enough for the members of two views and the voters. */
     int MEMBER_LIMIT = 3 * 255;
 
-    /** A random number, chosen by the member that asks. */
+    /**
+     * Returns the random number that identifies one forced change. The member that coordinates the change chooses it.
+     */
     long token();
 
     ByteWriter write(ByteWriter out);
 
     /**
-     * From the member that was told to force the change: what do you hold, and could you run this stack?
+     * A request from the member that coordinates a forced change. It asks the receiver how much of the log it holds,
+     * and whether it could run the given stack.
      *
-     * @param hasStopped whether submissions wait there, and nothing is ordered
+     * @param hasStopped whether submissions are waiting at the sender while nothing is being ordered
      */
     record Ask(long token, long timeline, boolean hasStopped, ProtocolStack stack) implements ForceFrame {
         @Override
@@ -34,13 +37,14 @@ public sealed interface ForceFrame {
     }
 
     /**
-     * A member's answer.
+     * A member's answer to an {@code Ask}, which describes its copy of the log.
      *
-     * @param lastIndex the last entry of its log, applied or not
-     * @param termId of the last entry that it has applied; see {@link LogAnnouncement#termId}
+     * @param lastIndex the index of the last entry in the member's log, whether applied or not
+     * @param termId the term ID of the last entry that the member has applied; see {@link LogAnnouncement#termId}
      * @param hasStopped as in {@link Ask}
-     * @param isLogUnread whether its log may have more entries than the copy, which the protocol can't read
-     * @param refusal why it can't run the stack; empty if it can
+     * @param isLogUnread whether the protocol can't read the member's log, which may therefore have more entries than
+     *     the copy shows
+     * @param refusal why the member can't run the stack; empty if it can
      */
     record Offer(
             long token,
@@ -53,8 +57,8 @@ public sealed interface ForceFrame {
             implements ForceFrame {
 
         /**
-         * The copy by which this offer ranks. An unread log has no tail to compare, so it comes last if a readable one
-         * has all that it has applied.
+         * Returns the copy to use when this offer is ranked against the other offers. An unreadable log has no tail to
+         * compare, so it ranks last if a readable log contains all entries that this member has applied.
          */
         public StateCopy rankAmong(Collection<Offer> all) {
             return isLogUnread && all.stream().anyMatch(this::isIncludedIn)
@@ -62,7 +66,11 @@ public sealed interface ForceFrame {
                     : copy;
         }
 
-        /** The tail of a log from an earlier term may have other entries. */
+        /**
+         * Returns true if the other offer's log contains all entries that this member has applied. If the terms differ,
+         * only the other member's applied entries count, because the tail of a log from an earlier term may have
+         * different entries.
+         */
         private boolean isIncludedIn(Offer other) {
             return !other.isLogUnread
                     && other.copy.epoch() == copy.epoch()
@@ -81,9 +89,11 @@ public sealed interface ForceFrame {
     }
 
     /**
-     * To the member with the longest log: end the epoch with what you hold, and continue.
+     * The instruction to the member with the longest log to end the epoch with the entries that it holds, and to
+     * continue the group.
      *
-     * @param compared names of the nodes whose offers were compared with that log. Only they give theirs up
+     * @param compared the names of the nodes whose offers were compared with that log. Only these nodes give up their
+     *     logs
      */
     record Go(
             long token,
@@ -110,13 +120,13 @@ public sealed interface ForceFrame {
     }
 
     /**
-     * The outcome of the forced change.
+     * The outcome of a forced change, as reported by the member that was chosen to continue.
      *
-     * @param timeline the new one; 0 if nothing was done
-     * @param epoch the one that began
-     * @param index the last entry of the one before
-     * @param members names of the members and voters that the group had, as far as the one that continues knows
-     * @param why nothing was done; empty if it was
+     * @param timeline the new timeline; 0 if the change was refused
+     * @param epoch the new epoch
+     * @param index the index of the last entry of the previous epoch
+     * @param members the names of the group's previous members and voters, as far as the chosen member knows them
+     * @param why the reason why the change was refused; empty if it was made
      */
     record Done(long token, long timeline, long epoch, long index, List<String> members, String why)
             implements ForceFrame {

@@ -1,55 +1,56 @@
 package org.consort.host.base.wire;
 
 /**
- * The first byte of every frame. Then an int follows, the epoch, and the body.
+ * The kinds of frames that hosts exchange. The kind is the first byte of every frame, and is followed by the epoch (an
+ * int) and the body.
  *
- * <p>Every frame, of whatever kind, is a sign of life of its sender.
+ * <p>Every frame, of whatever kind, counts as a sign of life of its sender.
  */
 public final class FrameKind {
 
-    /** The control protocol's own frame; the epoch says which instance it is for. */
+    /** A frame of the ordering protocol. The epoch selects the protocol instance that it is for. */
     public static final int PROTOCOL = 0;
     /** A sign of life, and the sender's view of the group: {@link Heartbeat}. */
     public static final int HEARTBEAT = 1;
-    /** The sender will be silent on purpose: [long most nanoseconds]. */
+    /** Announces that the sender will deliberately be silent: [long maximum duration in nanoseconds]. */
     public static final int PAUSE = 2;
-    /** Whom the sender suspects now: [count][member id]… */
+    /** Lists the members that the sender currently suspects: [count][member id]… */
     public static final int SUSPECT = 3;
-    /** The sender's callbacks lag: [byte 1 to stop submitting, 0 to continue]. */
+    /** Back pressure from a sender whose callbacks lag behind: [byte 1 to stop submitting, 0 to continue]. */
     public static final int SLOW = 4;
     /** A node asks to be admitted: {@link JoinRequest}. */
     public static final int JOIN_REQUEST = 5;
-    /** The answer to it: {@link JoinResponse}. */
+    /** The response to a join request: {@link JoinResponse}. */
     public static final int JOIN_RESPONSE = 6;
-    /** A transfer begins: [long transfer][long window in bytes]. */
+    /** Announces the start of a state transfer: [long transfer][long window in bytes][flag incremental]. */
     public static final int BEGIN = 7;
     /**
-     * Part of a transfer: [long transfer][long offset][long end of what is known][long length of the snapshot][int
-     * requests to send again that were followed][bytes].
+     * A chunk of a state transfer: [long transfer][long offset][long end of the available stream][long length of the
+     * snapshot][int retransmission requests processed][bytes].
      */
     public static final int CHUNK = 8;
     /**
-     * How far the joiner is: [long transfer][long received][long processed][int requests to send again so far][long
-     * from where].
+     * A joiner's acknowledgement of a state transfer: [long transfer][long received][long processed][int retransmission
+     * requests so far][long offset of the latest request].
      */
     public static final int CREDIT = 9;
-    /** The joiner has caught up and has links both ways with everybody: [long transfer][long epoch]. */
+    /** Reports that the joiner has caught up and has links to and from all members: [long transfer][long epoch]. */
     public static final int READY = 10;
-    /** A node without a link from the receiver asks for one: [text address]. */
+    /** Asks the receiver to open a link to the sender: [text address]. */
     public static final int APPROACH = 11;
     /**
-     * A member of a lesser timeline or an earlier view, or one that was excluded, asks whether it may yield:
-     * {@link Heartbeat} of the asker.
+     * Asks for permission to yield. The sender is on a losing timeline or in an earlier view, or was excluded:
+     * {@link Heartbeat} of the sender.
      */
     public static final int YIELD_ASK = 12;
     /**
-     * The asker may yield, and the sender won't yield to the asker's timeline: [long the asker's timeline],
-     * {@link Heartbeat} of the sender.
+     * Permits the receiver to yield, and promises that the sender won't yield to the receiver's timeline: [long the
+     * receiver's timeline], {@link Heartbeat} of the sender.
      */
     public static final int YIELD_GRANT = 13;
     /**
-     * The joiner has named a transfer that the sender does not serve, or no longer does: [long transfer, 0 if the
-     * joiner knows none yet].
+     * Reports that the sender does not serve, or no longer serves, the transfer that the joiner has referred to: [long
+     * transfer, 0 if the joiner has no transfer number yet].
      */
     public static final int ENDED = 14;
 
@@ -59,39 +60,42 @@ public final class FrameKind {
      */
     public static final int THROTTLE = 15;
 
-    /** For a forced change of the stack: {@link ForceFrame}. */
+    /** A step of a forced stack change: {@link ForceFrame}. */
     public static final int FORCE = 40;
 
     /**
-     * The sender will close its port for a while: [long token][long most nanoseconds]. A closed port proves nothing
-     * until it sends a {@link #PAUSE} of 0.
+     * Announces that the sender will close its port for a while: [long token][long maximum duration in nanoseconds].
+     * Its closed port is no evidence of a crash until it sends a {@link #PAUSE} of 0.
      */
     public static final int AWAY = 16;
-    /** The receiver of {@link #AWAY} has taken note of it: [long token]. */
+    /** Acknowledges an {@link #AWAY} frame: [long token]. */
     public static final int AWAY_HEARD = 17;
 
-    /** The sender has a log on disk: {@link LogAnnouncement}. */
+    /** Describes the sender's log on disk: {@link LogAnnouncement}. */
     public static final int LOG_ANNOUNCEMENT = 18;
 
-    /** A node whose log is too old asks for a snapshot. The answer is a transfer. */
+    /** Requests a snapshot for a node whose log is too old. The receiver answers with a state transfer. */
     public static final int CATCH_UP = 21;
 
-    /** An operator asks for other voters: [list of the expected ones][list of the wanted ones]. */
+    /** An operator's request to change the voters: [list of the expected current voters][list of the new voters]. */
     public static final int VOTERS = 22;
 
-    /** A member has died: {@link CrashReport}. */
+    /** Reports that a member has died: {@link CrashReport}. */
     public static final int CRASH_REPORT = 19;
 
     /** The sender's status: {@link MemberReport}. */
     public static final int MEMBER_REPORT = 41;
 
-    /** The sender has failed and ends: [text reason]. Only for operators: no decision depends on it. */
+    /**
+     * Reports that the sender has failed and is ending: [text reason]. It only informs operators; no decision depends
+     * on it.
+     */
     public static final int FAILURE = 42;
 
     /** A part of the stream of direct messages, or an acknowledgement: see {@code direct.ReliableLink}. */
     public static final int DIRECT = 20;
 
-    /** Bytes before the body. */
+    /** The length of the header that precedes a frame's body, in bytes. */
     public static final int HEADER = Byte.BYTES + Integer.BYTES;
 
     private FrameKind() {}

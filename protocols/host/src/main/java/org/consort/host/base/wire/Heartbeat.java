@@ -5,14 +5,14 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * The status that a live node sends periodically.
+ * The status that a live node periodically sends to each of its peers.
  *
- * @param copy has a side if and only if the sender is a member
+ * @param copy the sender's copy of the state; it has a side if and only if the sender is a member
  * @param receiverIsMember whether the receiver is in the sender's view
- * @param receiversNumber number of the view that the receiver was in when the sender last heard from it; 0 if it has
- *     not heard from it on this timeline
- * @param receiversDigest identifies, by the sender's history, all views up to that one; 0 if the sender does not know
- *     it
+ * @param receiversNumber the number of the view that the receiver last reported to the sender; 0 if it has reported
+ *     none on this timeline
+ * @param receiversDigest the digest of all views up to that view, according to the sender's history; 0 if the sender
+ *     does not have it
  * @param log the status of the sender's log
  * @param snapshotMillis how long the sender's last snapshot took to reach the disk; 0 if it has written none
  */
@@ -31,12 +31,16 @@ public record Heartbeat(
         return copy.timeline();
     }
 
-    /** The number of the sender's view. */
+    /** Returns the number of the sender's view. */
     public long number() {
         return side().number();
     }
 
-    /** @throws MalformedException if the sender is not a member */
+    /**
+     * Returns the description of the sender's side of a partition.
+     *
+     * @throws MalformedException if the sender is not a member
+     */
     public StateCopy.Side side() {
         return copy.side().orElseThrow(() -> new MalformedException("a heartbeat without a view"));
     }

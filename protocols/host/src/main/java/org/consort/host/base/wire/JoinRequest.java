@@ -10,17 +10,18 @@ import org.consort.spi.protocol.MemberCodec;
 /**
  * A node's request to be admitted to the group.
  *
- * @param joiner the node that asks; its ordinal means nothing yet
- * @param address where it can be reached over the transport on which it asks. {@code joiner} has the address on its own
- *     main transport
- * @param protocols the protocols it has, each as {@link ModuleVersion} writes it
- * @param abstractions its models and its host, in the same way
- * @param copy what it has of the group's state
- * @param others names of the nodes that may have the group's state, as far as it remembers. Only its own if it knows
- *     that it was in no group; none if it does not remember
- * @param round the number in the last response of the node that is asked; 0 if there was none
- * @param position of the state from which it can continue if it receives the entries after it
- * @param firstLog the log that it has agreed to begin, and has not begun
+ * @param joiner the requesting node; its ordinal is not assigned yet
+ * @param address the node's address on the transport over which it sends the request. {@code joiner} has the address on
+ *     the node's own main transport
+ * @param protocols the node's installed protocols, each in the text form of {@link ModuleVersion}
+ * @param abstractions the node's models and its host, in the same form
+ * @param copy the node's copy of the group's state
+ * @param others the names of the nodes that may have the group's state, as far as the node remembers. Only its own name
+ *     if it is certain that it was never in the group; empty if it does not remember
+ * @param round the round number from the receiver's last response; 0 if there was none
+ * @param position the log position of the node's retained state, from which it can continue if it receives the later
+ *     entries
+ * @param firstLog the durable log that the node has agreed to create, but has not created yet
  */
 public record JoinRequest(
         Member joiner,
@@ -34,7 +35,7 @@ public record JoinRequest(
         LogPosition position,
         FirstLog firstLog) {
 
-    /** The version of these frames. */
+    /** The wire format version of the join frames. */
     public static final int VERSION = 7;
 
     public JoinRequest {

@@ -10,13 +10,15 @@ import org.consort.spi.MalformedException;
  *
  * @param verdict the answer
  * @param why the reason, for operators
- * @param transport name of the transport that the group runs on; empty if the one that answers is not in it
- * @param addresses where members can be asked, each with its transport's name before it
- * @param roundOrIncarnation with {@link Verdict#RENEW}, the latest incarnation of the joiner's name that the group
- *     knows; with {@link Verdict#WAIT}, what the next request to the same node has to repeat; else 0
- * @param others names of the nodes that may have the group's state, as far as the one that answers knows: if it is not
- *     in the group, all of them; with {@link Verdict#ACCEPTED}, those that the group continued without
- * @param copy what the one that answers has of the group's state
+ * @param transport the name of the transport that the group runs on; empty if the responder is not in the group
+ * @param addresses the addresses at which members can be asked, each prefixed with the name of its transport
+ * @param roundOrIncarnation with {@link Verdict#RENEW}, the latest incarnation with the joiner's name that the group
+ *     knows; with {@link Verdict#WAIT}, the round number that the next request to the same node has to echo; otherwise
+ *     0
+ * @param others the names of the nodes that may have the group's state, as far as the responder knows: all such nodes
+ *     if the responder is not in the group; with {@link Verdict#ACCEPTED}, the nodes that the group has continued
+ *     without
+ * @param copy the responder's copy of the group's state
  */
 public record JoinResponse(
         Verdict verdict,
@@ -27,24 +29,35 @@ public record JoinResponse(
         List<String> others,
         StateCopy copy) {
 
-    /** No clock produces greater incarnations, and their successors would soon overflow. */
+    /**
+     * The upper limit for {@code roundOrIncarnation}. No clock produces a greater incarnation number, and its
+     * successors would soon overflow.
+     */
     private static final long NUMBER_LIMIT = Long.MAX_VALUE / 2;
 
     /** The possible answers. */
     public enum Verdict {
         /** The responder is not in the group either. */
         NOT_IN,
-        /** The state is on its way. */
+        /** The joiner is accepted, and the responder starts the state transfer. */
         ACCEPTED,
-        /** Not now; ask again. */
+        /** The joiner can't be admitted now, and has to ask again later. */
         WAIT,
         /** The joiner can't be admitted until an operator changes something. */
         REFUSED,
-        /** The group knows this incarnation or a later one already: choose a greater one. */
+        /**
+         * The group already knows this incarnation or a later one, so the joiner needs a greater incarnation number.
+         */
         RENEW,
-        /** The group runs on another transport than the one it was asked over: ask there. */
+        /**
+         * The group runs on a different transport than the one that carried the request. The joiner has to ask again
+         * over the group's transport.
+         */
         ELSEWHERE,
-        /** The group is blocked and needs the joiner's vote. A snapshot for its {@link FirstLog} is on its way. */
+        /**
+         * The group is blocked and needs the joiner's vote. The responder sends a snapshot for the joiner's
+         * {@link FirstLog}.
+         */
         CATCH_UP
     }
 

@@ -7,11 +7,12 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * What a node keeps on disk of the last view that its member was in.
+ * The record that a node keeps on disk about the last view that its member was in.
  *
- * @param report what the other members have to know if this node crashes
- * @param others names of the other members, and of those that the group continued without although they may be alive
- * @param addresses of all these, each with the name of its transport
+ * @param report the crash report that the other members need if this node crashes
+ * @param others the names of the other members, and of former members that the group has continued without although
+ *     they may be alive
+ * @param addresses the addresses of all these nodes, each with the name of its transport
  * @param leftBehind if the member left cleanly, the address of each other member by its name; otherwise empty
  */
 public record LastView(
@@ -30,9 +31,9 @@ public record LastView(
     }
 
     /**
-     * Reads one.
+     * Reads a last-view record.
      *
-     * @throws MalformedException if it is malformed
+     * @throws MalformedException if the record is malformed
      */
     public static LastView read(ByteReader in) {
         LastView read = new LastView(CrashReport.read(in), ViewCodec.texts(in), ViewCodec.texts(in), in.getTexts());

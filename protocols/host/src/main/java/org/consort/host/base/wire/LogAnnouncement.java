@@ -7,12 +7,12 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.protocol.MemberCodec;
 
 /**
- * What a node with a log on disk tells another node, so that their protocols can work together although they are not in
- * one view.
+ * The message with which a node describes its durable log to another node, so that their protocols can work together
+ * although the nodes are not in the same view.
  *
- * @param sender the process, with its disk and its address on the transport that it runs on
- * @param copy its group's ID, its epoch, and the last entry that it has applied
- * @param termId of that entry; see {@link org.consort.host.kernel.log.Lineage#termIdAt}
+ * @param sender the sending process, with its disk and its address on the transport that it runs on
+ * @param copy the sender's group ID, its epoch, and the last entry that it has applied
+ * @param termId the term ID of that entry; see {@link org.consort.host.kernel.log.Lineage#termIdAt}
  * @param protocols as in {@link JoinRequest}
  * @param abstractions as in {@link JoinRequest}
  * @param viewWithout the number of the sender's view if the receiver is not in it; otherwise 0
@@ -30,7 +30,11 @@ public record LogAnnouncement(
         long viewWithout,
         long acceptedIndex,
         Refusal refusal) {
-    /** @param why for the operator */
+    /**
+     * A node's reason for refusing to work with another node's log.
+     *
+     * @param why an explanation for the operator
+     */
     public record Refusal(Cause cause, String why) {
         public static final Refusal NONE = new Refusal(Cause.NONE, "");
 
@@ -42,23 +46,23 @@ public record LogAnnouncement(
     /** Why a node is refused. */
     public enum Cause {
         NONE,
-        /** It lacks a module, or its heap is too small. */
+        /** The node lacks a module, or its heap is too small. */
         UNFIT,
-        /** Its log has another group ID, or another history. */
+        /** The node's log has a different group ID, or a different history. */
         OTHER_LOG,
-        /** Another living process has its name. */
+        /** Another live process has the node's name. */
         DUPLICATE
     }
 
-    /** What the sender does with its log. */
+    /** The current state of the sender's log and protocol. */
     public enum Activity {
-        /** Its protocol does not run. */
+        /** The sender's protocol is not running. */
         PARKED,
-        /** It takes part, or will soon, but can't send a snapshot now. */
+        /** The sender takes part in the protocol, or will soon, but can't send a snapshot now. */
         BUSY,
-        /** It writes the first snapshot of a new log. */
+        /** The sender is writing the first snapshot of a new log. */
         WRITING,
-        /** It can't write that snapshot. */
+        /** The sender has failed to write the first snapshot of a new log. */
         FAILING,
         READY;
 

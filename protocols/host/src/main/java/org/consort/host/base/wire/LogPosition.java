@@ -6,16 +6,16 @@ import org.consort.spi.ByteWriter;
 /**
  * Identifies a replicated state by the log that produced it. Two nodes at equal positions have equal states.
  *
- * @param epoch that the state is in
- * @param index the last entry that it contains
- * @param digest of all blocks and views up to that entry
+ * @param epoch the epoch that the state is in
+ * @param index the index of the last entry that the state contains
+ * @param digest the digest of all blocks and views up to that entry
  */
 public record LogPosition(long epoch, long index, long digest) {
 
     /** The position of a node that has no state to continue from. */
     public static final LogPosition NONE = new LogPosition(0, 0, 0);
 
-    /** Whether it is the position of a state. */
+    /** Returns true if this position refers to an actual state, and so is not {@code NONE}. */
     public boolean exists() {
         return index > 0;
     }

@@ -4,18 +4,18 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A member's status, as it reports it to the others once a second.
+ * The status that a member reports to the other members once a second.
  *
  * @param clock the sender's clock, in nanoseconds since an arbitrary moment
  * @param echo the receiver's clock in its last report, plus the time since that report arrived at the sender; 0 if none
  *     has arrived
- * @param index the last entry that it delivered
- * @param windowBytes what it has submitted and the protocol has not delivered yet
- * @param callbackBytes what waits for its listeners
- * @param pauses how many changes of the stack it has seen
- * @param pauseMicros for how long the last of them interrupted its deliveries
- * @param responseNanos how long the others should wait for its answers
- * @param capacity what it can hold for the group
+ * @param index the index of the last entry that the sender has delivered
+ * @param windowBytes the bytes that the sender has submitted and that the protocol has not delivered yet
+ * @param callbackBytes the bytes that are queued for the sender's listeners
+ * @param pauses how many stack changes the sender has seen
+ * @param pauseMicros how long the last stack change interrupted the sender's deliveries
+ * @param responseNanos how long the other members should wait for the sender's answers
+ * @param capacity the memory that the sender has for the group
  */
 public record MemberReport(
         long clock,
@@ -36,12 +36,15 @@ public record MemberReport(
      */
     public record Capacity(long groupBytes, long stateBytes) {
 
-        /** The minimum of the two capacities. */
+        /** Returns the component-wise minimum of the two capacities. */
         public Capacity min(Capacity other) {
             return new Capacity(Math.min(groupBytes, other.groupBytes), Math.min(stateBytes, other.stateBytes));
         }
 
-        /** Whether the difference is too large to wait for the next regular report. */
+        /**
+         * Returns true if the two capacities differ so much that the change must be reported before the next regular
+         * report.
+         */
         public boolean isFarFrom(Capacity other) {
             return groupBytes != other.groupBytes || Math.abs(stateBytes - other.stateBytes) > groupBytes / 256;
         }

@@ -9,19 +9,21 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.WireVersion;
 
 /**
- * A module of a node, and its wire version. As text: the name, a slash and the version.
+ * The name of one of a node's modules, together with its wire version. The text form is the name, a slash and the
+ * version.
  *
- * @param name type of a protocol, or name of a model
+ * @param name the type of a protocol, or the name of a model
  */
 public record ModuleVersion(String name, WireVersion wire) {
 
     /**
-     * The host's own entries and its part of a snapshot. A change needs a new minor number, and must have no effect
-     * until the group's version level has reached it: members ignore entries that they can't decode.
+     * The wire version of the host's own log entries and of its part of a snapshot. A change to these formats needs a
+     * new minor number, and must not take effect until the group's version level has reached that number, because
+     * members ignore entries that they can't decode.
      */
     public static final ModuleVersion HOST = new ModuleVersion(VersionLevel.HOST, WireVersion.FIRST);
 
-    /** Reads one; without a version it is the first. */
+    /** Parses the text form. A text without a version denotes the first wire version. */
     public static ModuleVersion parse(String text) {
         int slash = text.lastIndexOf('/');
         try {
@@ -33,7 +35,7 @@ public record ModuleVersion(String name, WireVersion wire) {
         }
     }
 
-    /** Reads several. */
+    /** Parses several modules, and returns their wire versions by name. */
     public static Map<String, WireVersion> byName(List<String> texts) {
         return texts.stream()
                 .map(ModuleVersion::parse)
@@ -41,7 +43,7 @@ public record ModuleVersion(String name, WireVersion wire) {
                         ModuleVersion::name, ModuleVersion::wire, (first, second) -> first));
     }
 
-    /** The one of this name among texts. */
+    /** Returns the module with the given name from a list of modules in text form. */
     public static Optional<ModuleVersion> find(String name, List<String> texts) {
         return texts.stream()
                 .map(ModuleVersion::parse)
@@ -49,7 +51,10 @@ public record ModuleVersion(String name, WireVersion wire) {
                 .findFirst();
     }
 
-    /** Why this module can't work with others that have this wire version; empty if it can. */
+    /**
+     * Returns the reason why this module is incompatible with modules that have the given wire version, or empty if it
+     * is compatible.
+     */
     public Optional<String> mismatch(String what, WireVersion others) {
         return wire.understands(others)
                 ? Optional.empty()
@@ -57,7 +62,10 @@ public record ModuleVersion(String name, WireVersion wire) {
                         + ": they are incompatible; install a version that uses wire version " + others.major() + ".x");
     }
 
-    /** Why this module can't serve a group at this version level; empty if it can. */
+    /**
+     * Returns the reason why this module is too old for a group at the given version level, or empty if it supports
+     * that level.
+     */
     public Optional<String> below(int level) {
         return wire.minor() >= level
                 ? Optional.empty()

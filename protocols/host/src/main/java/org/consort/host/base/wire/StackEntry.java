@@ -8,21 +8,21 @@ import org.consort.spi.MalformedException;
 /** The log entries with which members agree on another stack. */
 public sealed interface StackEntry {
 
-    /** Longest reason of a member that refuses. */
+    /** The maximum length of the reason in a refusal, in characters. */
     int WHY_LIMIT = 1 << 10;
 
     ByteWriter write(ByteWriter out);
 
     /**
-     * A member asks for another stack.
+     * A member's proposal to change the stack.
      *
-     * @param token chosen at random by the member that asks, which recognises the answer by it
-     * @param again whether it is for the current stack once more: a member needs a new epoch to update the protocol's
-     *     bundle
+     * @param token a random number that the proposer chooses, and by which it recognises the answers
+     * @param again whether the current stack is proposed again, because a member needs a new epoch to update the
+     *     protocol's bundle
      */
     record Proposal(long token, ProtocolStack stack, boolean again) implements StackEntry {
 
-        /** For another stack than the current one. */
+        /** Creates a proposal for a stack that differs from the current one. */
         public Proposal(long token, ProtocolStack stack) {
             this(token, stack, false);
         }
@@ -38,12 +38,12 @@ public sealed interface StackEntry {
     }
 
     /**
-     * A member's answer.
+     * A member's vote on a proposal.
      *
-     * @param token of the proposal
-     * @param view number of the view in which it holds
-     * @param agrees whether the member can run that stack
-     * @param why it can't; empty if it can
+     * @param token the token of the proposal
+     * @param view the number of the view for which the vote is valid
+     * @param agrees whether the member can run the proposed stack
+     * @param why the reason why the member can't run it; empty if it can
      */
     record Answer(long token, long view, boolean agrees, String why) implements StackEntry {
         @Override
@@ -58,9 +58,9 @@ public sealed interface StackEntry {
     }
 
     /**
-     * Where the member can be dialled on the proposed transport: it is open there.
+     * Announces that a member has opened the proposed transport, and at which address it can be dialled there.
      *
-     * @param token of the proposal
+     * @param token the token of the proposal
      */
     record Endpoint(long token, String address) implements StackEntry {
         @Override

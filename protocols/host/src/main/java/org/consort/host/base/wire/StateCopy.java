@@ -6,38 +6,39 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * What a node has of its group's state. Join requests and responses, heartbeats, and offers for a forced change all
- * describe it with this record.
+ * Describes a node's copy of its group's state, so that the copies of different nodes can be compared. Join requests
+ * and responses, heartbeats, and offers for a forced change all contain this record.
  *
- * @param timeline for a durable copy, the ID of its group: only bootstrapping, restoring and forcing give such a group
- *     another timeline
- * @param index the last entry that the node has applied. A retained copy that defers to another one gives that one's
- *     index
- * @param tail how much its protocol holds after that; see {@link org.consort.spi.protocol.UndeliveredTail#progress}
- * @param side present if the copy is to be compared with that of another side of a partition
+ * @param timeline the copy's timeline. For a durable copy this is the group ID, because only bootstrapping, restoring
+ *     and forcing give a durable group a new timeline
+ * @param index the last entry that the node has applied. A retained copy that defers to another copy reports the index
+ *     of that copy
+ * @param tail how much the node's protocol holds beyond that entry; see
+ *     {@link org.consort.spi.protocol.UndeliveredTail#progress}
+ * @param side present if the copy is to be compared with the copy of another side of a partition
  */
 public record StateCopy(
         Kind kind, boolean isDurable, long timeline, long epoch, long index, List<Long> tail, Optional<Side> side) {
 
-    /** A node without state that does not bootstrap the group. */
+    /** Describes a node that has no state and will not bootstrap the group. */
     public static final StateCopy NONE = new StateCopy(Kind.NONE, false, 0, 0, 0);
 
-    /** A node without state that bootstraps the group if it does not exist. */
+    /** Describes a node that has no state and will bootstrap the group if the group does not exist. */
     public static final StateCopy BOOTSTRAP_NODE = new StateCopy(Kind.BOOTSTRAP_NODE, false, 0, 0, 0);
 
     private static final int TAIL_LIMIT = 16;
 
-    /** Where the copy is. */
+    /** Where a node keeps its copy of the state, and whether the node is a member. */
     public enum Kind {
         NONE,
         BOOTSTRAP_NODE,
-        /** In the memory of a node that is not a member. */
+        /** The copy is in the memory of a node that is not a member. */
         RETAINED,
-        /** On the disk of a node that is not a member. */
+        /** The copy is on the disk of a node that is not a member. */
         LOG,
-        /** At a member that can't order entries. */
+        /** The copy belongs to a member that can't order entries. */
         BLOCKED,
-        /** At a member that can. */
+        /** The copy belongs to a member that can order entries. */
         ACTIVE
     }
 
@@ -45,8 +46,8 @@ public record StateCopy(
      * A member's side of a partition. {@link org.consort.host.kernel.log.Lineage} explains the components of its
      * history.
      *
-     * @param number of its view
-     * @param size how many members of that view it is in contact with, including itself
+     * @param number the number of the member's view
+     * @param size how many members of that view the member is in contact with, including itself
      * @param oldest the smallest ordinal in that view
      */
     public record Side(long origin, long entries, long digest, long minorities, long number, int size, int oldest) {}
@@ -55,7 +56,7 @@ public record StateCopy(
         tail = List.copyOf(tail);
     }
 
-    /** A copy without a tail or a side. */
+    /** Creates a description that has neither a tail nor a side. */
     public StateCopy(Kind kind, boolean isDurable, long timeline, long epoch, long index) {
         this(kind, isDurable, timeline, epoch, index, List.of(), Optional.empty());
     }
@@ -65,8 +66,8 @@ public record StateCopy(
     }
 
     /**
-     * The last entry that the node has applied, even if it defers to another copy. The tail of a retained copy ends
-     * with it.
+     * Returns the index of the last entry that the node has applied, even if it defers to another copy. A retained copy
+     * has that index as the last element of its tail.
      */
     public long appliedIndex() {
         return kind == Kind.RETAINED && !tail.isEmpty() ? tail.get(tail.size() - 1) : index;

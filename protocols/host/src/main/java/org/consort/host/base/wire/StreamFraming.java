@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /**
- * Writes several byte streams of unknown length into one, one after the other. Each consists of pieces with their
- * length, and ends with a 0.
+ * Concatenates several byte streams of unknown length, called parts, into one stream. Each part is a sequence of
+ * length-prefixed pieces, and ends with a length of 0.
  */
 public final class StreamFraming {
 
@@ -17,7 +17,7 @@ public final class StreamFraming {
 
     private StreamFraming() {}
 
-    /** A part to write; closing it ends the part and leaves the stream open. */
+    /** Returns a stream that writes the next part. Closing it ends the part, and leaves the underlying stream open. */
     public static OutputStream to(OutputStream out) {
         return new Writing(out);
     }
@@ -29,12 +29,15 @@ public final class StreamFraming {
         }
     }
 
-    /** The next part to read; {@link #skip} it when done. */
+    /**
+     * Returns a stream that reads the next part. Call {@link #skip} on it when done, so that the following part can be
+     * read.
+     */
     public static InputStream from(InputStream in) {
         return new Reading(in);
     }
 
-    /** Reads what is left of a part. */
+    /** Skips the unread rest of a part. */
     public static void skip(InputStream part) throws IOException {
         part.transferTo(OutputStream.nullOutputStream());
     }
@@ -54,7 +57,7 @@ public final class StreamFraming {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN).getInt();
     }
 
-    /** Gathers pieces. */
+    /** Writes one part, and buffers small writes into pieces. */
     private static final class Writing extends OutputStream {
         private final OutputStream out;
         private final byte[] piece = new byte[PIECE_BYTES];
@@ -110,7 +113,7 @@ public final class StreamFraming {
 
         @Override
         public void close() throws IOException {
-            // A model may have closed its part already.
+            // Closing is idempotent, because a model may already have closed its part.
             if (!closed) {
                 closed = true;
                 flushPiece();
@@ -119,7 +122,7 @@ public final class StreamFraming {
         }
     }
 
-    /** Ends where the part does. */
+    /** Reads one part, and reports the end of the stream at the end of that part. */
     private static final class Reading extends InputStream {
         private final InputStream in;
         private int left;

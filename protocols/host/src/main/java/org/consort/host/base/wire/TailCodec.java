@@ -8,7 +8,7 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.UndeliveredTail;
 
-/** The atomic blocks and views that follow a snapshot, as bytes. */
+/** Encodes and decodes the atomic blocks and views that follow a snapshot. */
 public final class TailCodec {
     private TailCodec() {}
 

@@ -9,7 +9,7 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.MemberCodec;
 
-/** Views and members as bytes. */
+/** Encodes and decodes views, members and lists of strings. */
 public final class ViewCodec {
 
     private ViewCodec() {}

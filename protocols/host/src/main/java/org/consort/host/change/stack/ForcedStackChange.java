@@ -49,12 +49,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A stack change that an operator forces on a group whose protocol can't order anything any more. The member that
- * received the command asks all members that it can reach how much of the log they hold. The one with the longest log
- * delivers it, ends its epoch, and continues alone on a timeline that prevails over every timeline that was forced less
- * often. The others find that timeline and rejoin. For a durable group, that timeline is a new group ID: the others
- * stop, and join when an operator has moved their logs away. Only that one step, at one member, changes anything:
- * whichever member dies before it, the group is as it was. Group's thread.
+ * Carries out a stack change that an operator forces on a group whose protocol can no longer order entries. The member
+ * that received the command asks all reachable members how much of the log they hold. The member with the longest log
+ * delivers its remaining entries, ends its epoch, and continues alone on a new timeline, which prevails over every
+ * timeline that was forced less often. The other members find that timeline and rejoin. For a durable group, the new
+ * timeline is a new group ID: the other members stop, and join when an operator has moved their logs away. Only the
+ * step at the chosen member changes anything, so the group is unchanged if any member dies before that step. Runs on
+ * the group's thread.
  */
 public final class ForcedStackChange {
 
@@ -65,18 +66,27 @@ public final class ForcedStackChange {
         final long token;
         final ProtocolStack stack;
         final boolean evenIfOrdering;
-        /** Whether the group continues by itself. Then every member in reach has to answer. */
+        /**
+         * True if the group continues automatically, without an operator's command. Every reachable member then has to
+         * answer.
+         */
         final boolean isAutomatic;
 
         final CompletableFuture<Outcome<StackChangeResult>> outcome;
         final Map<MemberId, Offer> offers = new LinkedHashMap<>();
         final List<MemberId> asked = new ArrayList<>();
         Optional<MemberId> chosen = Optional.empty();
-        /** Present while the chosen node writes the first snapshot of its new log. */
+        /**
+         * The result of the change. It is present while this member waits for the chosen node to write the first
+         * snapshot of its new log.
+         */
         Optional<StackChangeResult> result = Optional.empty();
 
         long untilNanos;
-        /** Whether the members were told that submissions wait somewhere, and nothing is ordered. */
+        /**
+         * True if the request to the members stated that submissions are waiting at some member while nothing is being
+         * ordered.
+         */
         boolean submissionsWait;
 
         Task(
@@ -106,11 +116,12 @@ public final class ForcedStackChange {
     private final RemainingCopies remainingCopies;
     private @Nullable Task task;
 
-    /** Of the last forced change to which this node has offered its copy. */
+    /** The token of the last forced change to which this node has offered its copy. */
     private Optional<Long> offeredToken = Optional.empty();
 
     /**
-     * Whether the group continues with another node's log. This member then ends as soon as it has answered its user.
+     * True if the group continues with another node's log. This member then ends as soon as it has reported the outcome
+     * to its user.
      */
     private boolean isSuperseded;
 
@@ -138,7 +149,7 @@ public final class ForcedStackChange {
         this.remainingCopies = remainingCopies;
     }
 
-    /** A user of this node forces another stack. */
+    /** Starts a forced change that a user of this node has requested. */
     public void begin(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         if (!isPossible()) {
             boolean isAllowed = context.security().mayChange(context.self().name());
@@ -184,8 +195,8 @@ public final class ForcedStackChange {
     }
 
     /**
-     * The blocked members have all that is left of the group's state: the one with the longest log continues with the
-     * current stack.
+     * Starts an automatic forced change, because the blocked members have all remaining copies of the group's state.
+     * The member with the longest log continues with the current stack.
      */
     public void continueWithRemainingCopies() {
         if (task == null) {
@@ -211,12 +222,18 @@ public final class ForcedStackChange {
         choose(begun);
     }
 
-    /** Only a member, or a node that recovers the group from its log, has any state to continue with. */
+    /**
+     * Returns true if this node has a state to continue with, because it is a member or is recovering the group from
+     * its log.
+     */
     private boolean isPossible() {
         return context.isServing() || recovery.isSeeking();
     }
 
-    /** Whether submissions wait and nothing is ordered, although the protocol has not noticed a problem. */
+    /**
+     * Returns true if submissions are waiting and nothing is being ordered, although the protocol has not reported a
+     * problem.
+     */
     private boolean hasStopped() {
         return !recovery.isSeeking() && state.stalled().isEmpty() && orderingWatchdog.hasStopped(context.now());
     }
@@ -237,7 +254,7 @@ public final class ForcedStackChange {
                 Optional.empty());
     }
 
-    /** A message from a member of this view about a forced change. */
+    /** Handles a frame about a forced change from another node. */
     public void onFrame(Peer from, ForceFrame frame) {
         if (!isPossible() || isSuperseded) {
             return;
@@ -275,7 +292,8 @@ public final class ForcedStackChange {
 
     private void offered(Task now, MemberId from, Offer offer) {
         if (offer.hasStopped() && !now.submissionsWait && now.chosen.isEmpty()) {
-            // Members without submissions can't notice that. They judge again, now that it is known.
+            // Members without pending submissions can't notice that ordering has stopped. Now that one member has
+            // reported it, all members are asked again.
             orderingWatchdog.waitElsewhere(context.now());
             Task again = new Task(now.token + 1, now.stack, now.evenIfOrdering, now.isAutomatic, now.outcome);
             again.submissionsWait = true;
@@ -286,7 +304,10 @@ public final class ForcedStackChange {
         }
     }
 
-    /** Continues without the members that do not answer. */
+    /**
+     * Handles the timeouts of a forced change. A change that an operator has requested normally continues without the
+     * members that have not answered. Called at every tick.
+     */
     public void tick(long nowNanos) {
         if (task != null && task.result.isPresent()) {
             awaitSnapshot(task, task.result.get());
@@ -313,7 +334,10 @@ public final class ForcedStackChange {
         }
     }
 
-    /** The member ends. The group answers callers that still wait for the outcome. */
+    /**
+     * Drops the pending change because this member ends. The group completes the futures of callers that still wait for
+     * the outcome.
+     */
     public void close() {
         task = null;
     }
@@ -401,7 +425,7 @@ public final class ForcedStackChange {
                 && state.stackOf(go.stack(), state.mainPath())
                         .filter(next -> !next.isInMemory())
                         .isPresent()) {
-            // The others would stop, and the new log could not begin.
+            // Refuses the change, because the other members would stop, and this member could not create the new log.
             clash = Optional.of(context.self().name() + " has the longest log, but its disk is failing. Repair it,"
                     + " or stop that node to continue without the entries that only it has");
         }
@@ -438,7 +462,8 @@ public final class ForcedStackChange {
                 go.stack());
         Done done = new Done(go.token(), view.timeline(), epoch, last, List.copyOf(names), "");
         if (state.isDurable()) {
-            // A node whose offer was lost may have more entries, and may still be ordering.
+            // Only the nodes whose offers were compared are notified. A node whose offer was lost may have more
+            // entries, and may still be ordering.
             peers.all().stream()
                     .filter(peer -> go.compared().contains(peer.id.name()))
                     .forEach(peer -> send(peer.id, done));
@@ -478,8 +503,8 @@ public final class ForcedStackChange {
     }
 
     /**
-     * Until the new log is on disk, a crash would undo the change. The operator must not move the other logs away
-     * before that.
+     * Reports the outcome of the change, in a durable group only when the chosen node's new log is on disk. Until then
+     * a crash would undo the change, so the operator must not move the other logs away.
      */
     private void awaitSnapshot(Task now, StackChangeResult result) {
         Optional<Activity> activity = replicas.activityOf(now.chosen.orElseThrow(), result.timeline());

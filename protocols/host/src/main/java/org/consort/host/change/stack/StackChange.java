@@ -44,29 +44,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the stack of a running group by a vote in the log. The steps follow each other in this file:
+ * Changes the stack (the protocol, its settings or the transport) of a running group by a vote in the log. The steps
+ * appear in this order in this file:
  *
  * <ol>
  *   <li><b>Propose.</b> One member submits the proposal.
  *   <li><b>Vote.</b> Every member applies the proposal and the answers to its {@link StackVote}, which alone holds the
  *       decision.
- *   <li><b>Prepare and answer.</b> Each member creates an idle protocol instance, links over a new transport if there
- *       is one ({@link TransportMigration}), and submits its answer.
- *   <li><b>End the epoch</b> at the block with the last missing answer.
+ *   <li><b>Prepare and answer.</b> Each member creates an idle protocol instance, opens links over the new transport if
+ *       the transport changes ({@link TransportMigration}), and submits its answer.
+ *   <li><b>End the epoch</b> at the block that contains the last outstanding answer.
  *   <li><b>Begin the next epoch</b> with the prepared instance.
  *   <li><b>Answer the caller</b> at the member that proposed the change.
  * </ol>
  *
- * <p>{@link ForcedStackChange} is for a group that can't vote any more. Group's thread.
+ * <p>{@link ForcedStackChange} handles a group that can no longer vote. Runs on the group's thread.
  */
 public final class StackChange implements MembershipListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(StackChange.class);
 
     /**
-     * How long, at most, submissions after this member's consent wait for the new epoch. What the old epoch has not
-     * delivered by its end is sent again, so little should be in flight then. But a member that is slow to consent must
-     * not hold up the others.
+     * The maximum time for which this member holds back new submissions after it has agreed to a change. Whatever the
+     * old epoch has not delivered by its end must be sent again, so little should be in flight then. The time is
+     * limited so that a member that is slow to agree does not stall the other members.
      */
     private static final long HOLD_NANOS = 20_000_000;
 
@@ -82,22 +83,28 @@ public final class StackChange implements MembershipListener {
     private final StackVote vote;
     private final TransportMigration migration;
     private final Map<Long, CompletableFuture<Outcome<StackChangeResult>>> own = new HashMap<>();
-    /** The stack that the group had when this member made each of its undecided proposals. */
+    /** For each undecided proposal of this member, the stack that the group had when the proposal was made. */
     private final Map<Long, ProtocolStack> proposedOver = new HashMap<>();
 
     /**
-     * The results of changes from memory to disk, by token, until the first entry of the new epoch shows that the state
-     * is on disk.
+     * The results of changes from an in-memory stack to a durable stack, by token. They are withheld until the first
+     * entry of the new epoch shows that the state is on disk.
      */
     private final Map<Long, Outcome<StackChangeResult>> unstored = new HashMap<>();
 
-    /** For the answer that is due to a change from memory to disk: see {@link LogStorage#prepareFirstLog}. */
+    /**
+     * The outcome of preparing the disk, which this member awaits before it votes on a change to a durable stack. It
+     * holds the reason if that failed; see {@link LogStorage#prepareFirstLog}.
+     */
     private @Nullable CompletableFuture<Optional<String>> diskFailure;
 
     private StackEntry.@Nullable Answer unsent;
-    /** Number of the view in which an answer is due; 0 if none is. */
+    /** The number of the view for which this member still has to answer the proposal, or 0 if no answer is due. */
     private long answerDueInView;
-    /** Until when submissions are held back for the new epoch, if they are. */
+    /**
+     * The time until which submissions are held back for the new epoch, or {@code Long.MAX_VALUE} if they are not held
+     * back.
+     */
     private long heldUntilNanos = Long.MAX_VALUE;
 
     public StackChange(
@@ -126,7 +133,7 @@ public final class StackChange implements MembershipListener {
 
     // ---- 1. propose
 
-    /** A user of this node wants another stack. */
+    /** Checks a stack that a user of this node has requested, and proposes it to the group. */
     public void propose(ProtocolStack wanted, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         if (!context.isServing()) {
             settle(
@@ -156,12 +163,15 @@ public final class StackChange implements MembershipListener {
         submitProposal(stack, false, outcome);
     }
 
-    /** Proposes another epoch of the current stack, which the update of a protocol's bundle needs. */
+    /** Proposes a new epoch with the current stack, which is needed to update the protocol's bundle. */
     public void proposeSameStack(CompletableFuture<Outcome<StackChangeResult>> outcome) {
         submitProposal(state.namedStack(), true, outcome);
     }
 
-    /** If the submission's outcome is unknown, the member is ending, and {@link #giveUp} answers the caller. */
+    /**
+     * Submits a proposal to the log. If the outcome of that submission is unknown, the member is ending, and
+     * {@link #giveUp} completes the caller's future.
+     */
     private void submitProposal(
             ProtocolStack stack, boolean again, CompletableFuture<Outcome<StackChangeResult>> outcome) {
         long token = context.environment().random();
@@ -181,14 +191,17 @@ public final class StackChange implements MembershipListener {
 
     // ---- 2. vote
 
-    /** The log has an entry that {@code origin} submitted. The payload is borrowed. */
+    /**
+     * Applies a stack entry from the log that {@code origin} has submitted. The payload is only borrowed for the call.
+     */
     public void entry(ByteReader in, Member origin, long index) {
         unstored.forEach(this::conclude);
         unstored.clear();
         try {
             applyEntry(StackEntry.read(in), origin, index);
         } catch (MalformedException e) {
-            // The same bytes are refused by the same rule at every member, so the replicas stay equal.
+            // Ignoring the entry is safe: every member rejects the same bytes by the same rule, so the replicas stay
+            // equal.
             context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
         }
     }
@@ -219,7 +232,10 @@ public final class StackChange implements MembershipListener {
         }
     }
 
-    /** An accepted change stays in the vote until the end of its block, see step 4. */
+    /**
+     * Cleans up after a refused proposal, and reports the refusal to the caller. An accepted change stays in the vote
+     * until the end of its block; see step 4.
+     */
     private void applyIfRefused(StackVote.Decision decision) {
         if (decision instanceof StackVote.Decision.Refusal refusal) {
             LOG.info("group={} stack=unchanged why=\"{}\"", context.name(), refusal.why());
@@ -235,7 +251,8 @@ public final class StackChange implements MembershipListener {
     @Override
     public void joined(View view) {
         if (vote.pending().isEmpty()) {
-            // This node may have replayed a proposal before it became a member.
+            // Stops the pause measurement, which may have started when this node replayed a proposal before it became a
+            // member.
             pauses.abandoned();
         }
         viewChanged(view);
@@ -246,7 +263,10 @@ public final class StackChange implements MembershipListener {
         viewChanged(view);
     }
 
-    /** All members of a view have to be able to run the proposed stack, and the new instance has to suit the view. */
+    /**
+     * Restarts the vote in the new view, because all members of that view must be able to run the proposed stack, and
+     * the prepared instance must suit that view.
+     */
     private void viewChanged(View view) {
         vote.viewChanged(view);
         answer(view);
@@ -265,7 +285,7 @@ public final class StackChange implements MembershipListener {
         migration.begin(proposal.token(), proposal.stack().transport());
     }
 
-    /** Answers once it is known whether this member can run the proposed stack. */
+    /** Queues this member's answer as soon as it is known whether this member can run the proposed stack. */
     private void answerIfReady() {
         if (answerDueInView == 0 || vote.pending().isEmpty() || !context.isServing()) {
             return;
@@ -291,8 +311,9 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * Why this member withdraws its own proposal. A proposal repeats the parts of the stack that the user did not mean
-     * to change. So it would undo a change that was ordered before it.
+     * Returns the reason why this member refuses its own proposal, if the stack has changed since the proposal was
+     * made. A proposal also contains the parts of the stack that the user did not mean to change, so it would undo a
+     * change that was ordered before it.
      */
     private Optional<String> outdated(StackEntry.Proposal proposal) {
         ProtocolStack present = state.namedStack();
@@ -303,15 +324,18 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * Why this node accepts no change from a member. It always accepts another epoch of the same stack, which a bundle
-     * update at that member needs and which changes nothing.
+     * Returns the reason why this node does not accept a change from the given member, or empty if it does. A new epoch
+     * of the same stack is always accepted, because it changes nothing and that member needs it for a bundle update.
      */
     private Optional<String> unauthorized(String by, boolean again) {
         GroupSecurity security = context.security();
         return again || security.mayChange(by) ? Optional.empty() : Optional.of(security.onlyOperators(by));
     }
 
-    /** Creates the instance of the next epoch, idle. Empty while it is not known whether this member can run it. */
+    /**
+     * Creates the idle protocol instance for the next epoch, and returns whether this member can run it. Returns empty
+     * while that is not known yet.
+     */
     private Optional<Readiness> prepare(ProtocolStack wanted, View view) {
         Optional<String> clash = state.refusal(wanted, view);
         if (clash.isPresent()) {
@@ -339,7 +363,8 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * Called in every duty cycle. Submits the answer that is due, and holds back or releases the submissions behind it.
+     * Submits the answer that is due, and holds back or releases the submissions that follow it. Called in every duty
+     * cycle.
      */
     public void sendAnswer() {
         answerIfReady();
@@ -352,7 +377,8 @@ public final class StackChange implements MembershipListener {
         }
         releaseSubmissions();
         CompletableFuture<Outcome<ByteBuffer>> taken = submit(answer);
-        // A refusal is known immediately: the submission queue is full, or closed for now.
+        // A rejection is known immediately. It means that the submission queue is full or temporarily closed, so the
+        // answer is retried later.
         boolean refused = taken.isDone() && Blocking.join(taken) instanceof Outcome.NotExecuted<?>;
         unsent = refused ? answer : null;
         if (!refused && answer.agrees() && isPending(answer.token())) {
@@ -365,7 +391,7 @@ public final class StackChange implements MembershipListener {
         return vote.pending().isPresent() && vote.pending().get().token() == token;
     }
 
-    /** When {@link #sendAnswer} is to be called at the latest. */
+    /** Returns the latest time at which {@link #sendAnswer} has to be called. */
     public long nextDeadlineNanos() {
         return heldUntilNanos;
     }
@@ -379,7 +405,10 @@ public final class StackChange implements MembershipListener {
 
     // ---- 4. end the epoch
 
-    /** A block was applied. If it had the last missing answer, the protocol's later deliveries do not count. */
+    /**
+     * Ends the epoch if the block that was just applied contained the last outstanding answer. The protocol's later
+     * deliveries are then ignored.
+     */
     public void endEpochIfDecided() {
         if (vote.decided().isPresent()) {
             epochs.end();
@@ -388,7 +417,10 @@ public final class StackChange implements MembershipListener {
 
     // ---- 5. begin the next epoch
 
-    /** Carries out the decided change, if the epoch has ended. The old protocol has returned by now. */
+    /**
+     * Carries out the decided change, if the epoch has ended. Must be called after the call into the old protocol has
+     * returned.
+     */
     public void advance(long nowNanos) {
         if (!epochs.isEnding()) {
             return;
@@ -409,7 +441,8 @@ public final class StackChange implements MembershipListener {
         state.setStack(next(change.stack(), path.get()), transport);
         state.stalled("");
         boolean migrates = migration.commit(change, path.get());
-        // No vote waits for this answer. It is the first entry of the new epoch, and so shows that the stack works.
+        // This answer is not part of any vote. It serves as the first entry of the new epoch, and so shows that the new
+        // stack works.
         unsent = new StackEntry.Answer(change.token(), state.view().number(), true, "");
         context.counters().add(Count.STACK_CHANGES);
         boolean wasDurable = state.isDurable();
@@ -424,7 +457,10 @@ public final class StackChange implements MembershipListener {
         }
     }
 
-    /** The stack that was prepared for the vote, if that can still be used: its bundle may be about to be removed. */
+    /**
+     * Returns the stack that was prepared for the vote if it can still be used, and otherwise resolves the stack again.
+     * The bundle of the prepared protocol may be about to be removed.
+     */
     private ResolvedStack next(ProtocolStack decided, NetworkPath path) {
         if (epochs.prepared().filter(made -> made.path() == path).isEmpty()) {
             epochs.dropPrepared();
@@ -447,8 +483,8 @@ public final class StackChange implements MembershipListener {
     }
 
     /**
-     * The pending proposal is void, since another stack was forced. This node's proposals that are not in the log yet
-     * enter it later.
+     * Cancels the pending proposal, because another stack was forced. Proposals of this node that are not in the log
+     * yet stay valid, and enter the log later.
      */
     void forget() {
         unstored.keySet()
@@ -471,7 +507,10 @@ public final class StackChange implements MembershipListener {
                         "the group was forced to continue before all members had agreed to this change")));
     }
 
-    /** Ends the wait of this node's callers: the member ends, or nothing is ordered. */
+    /**
+     * Completes the pending requests of this node's callers with an unknown outcome, because the member is ending or
+     * nothing is being ordered.
+     */
     public void giveUp(String why) {
         for (CompletableFuture<Outcome<StackChangeResult>> waiting : own.values()) {
             settle(waiting, new Outcome.Unknown<>(why));

@@ -24,15 +24,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves this member to a proposed transport. It opens an endpoint there, announces the address with a log entry, and
- * links with all members in both directions. Only then does it agree; otherwise it names the missing link. The group's
- * current links stay untouched until {@link #commit}. {@link StackChange} runs the vote. Group's thread.
+ * Moves this member to a proposed transport as part of a stack change. It opens an endpoint on that transport,
+ * announces the address with a log entry, and opens links with all members in both directions. Only then does the
+ * member agree to the change; otherwise it refuses and names the missing link. The group's current links stay untouched
+ * until {@link #commit}. {@link StackChange} runs the vote. Runs on the group's thread.
  */
 final class TransportMigration {
 
     private static final Logger LOG = LoggerFactory.getLogger(TransportMigration.class);
 
-    /** Whether this member could continue over the proposed transport. */
+    /**
+     * The result of checking whether this member can run a proposed stack or transport: either ready, or the reason for
+     * a refusal.
+     */
     record Readiness(Optional<String> refusal) {
         static final Readiness READY = new Readiness(Optional.empty());
 
@@ -76,7 +80,10 @@ final class TransportMigration {
         this.retryNanos = context.settings().timing().heartbeatNanos();
     }
 
-    /** The log has a proposal. One that keeps the transport needs no migration. */
+    /**
+     * Starts preparing the transport of a proposal that was delivered. Does nothing further if the proposal keeps the
+     * current transport.
+     */
     void begin(long proposal, String transport) {
         if (token == proposal && !to.isEmpty()) {
             return;
@@ -97,7 +104,7 @@ final class TransportMigration {
         lastCheckNanos = context.now();
         waitedNanos = 0;
         ours = paths.at(to).isEmpty();
-        // Opening one binds a port.
+        // The transport is opened on a worker thread, because opening it binds a port and may block.
         context.executors().workers().execute(() -> find(proposal, transport));
     }
 
@@ -118,7 +125,10 @@ final class TransportMigration {
         }
     }
 
-    /** Whether this member is ready in a view, once that is known; empty until then. */
+    /**
+     * Advances the preparation, and returns whether this member is ready to use the proposed transport in the given
+     * view. Returns empty while that is not known yet.
+     */
     Optional<Readiness> readiness(View view, Map<Integer, String> endpoints) {
         if (to.isEmpty()) {
             return Optional.of(Readiness.READY);
@@ -138,8 +148,8 @@ final class TransportMigration {
     }
 
     /**
-     * Counts only time in which this node was running: while it was paused itself, what it waits for could not reach
-     * it.
+     * Adds the time since the last check to the waiting time. Pauses of this node are left out, because the links that
+     * it waits for could not come up meanwhile.
      */
     private void passTime() {
         long now = context.now();
@@ -148,8 +158,8 @@ final class TransportMigration {
     }
 
     /**
-     * The timeout is twice the time for which members may be silent here without being suspected: where everything is
-     * slow, so are links.
+     * Returns true while the waiting time is less than twice the current suspicion timeout. That timeout adapts to slow
+     * members, whose links also take longer to come up.
      */
     private boolean isWithinTimeout() {
         return waitedNanos < 2 * silence.timeoutNanos();
@@ -158,8 +168,8 @@ final class TransportMigration {
     private Optional<NetworkPath> open() {
         Optional<NetworkPath> path = paths.at(to);
         if (path.isEmpty()) {
-            // Right after a change, the channel of the path that was left may still be open. Then this is tried again
-            // later.
+            // Right after a transport change, the channel of the previous path may still be open. Opening then fails,
+            // and is retried later.
             found.ifPresent(transport -> paths.open(to, transport));
         }
         return path;
@@ -199,7 +209,8 @@ final class TransportMigration {
             }
         }
         if (!allOpen || inView != view.number()) {
-            // Members without an endpoint say so themselves, or are removed from the view.
+            // The timeout does not run until all members have an endpoint. A member without one refuses the change
+            // itself, or is removed from the view.
             inView = view.number();
             fewestMissing = Integer.MAX_VALUE;
             waitedNanos = 0;
@@ -209,7 +220,7 @@ final class TransportMigration {
             return Optional.of(Readiness.READY);
         }
         if (missing.size() < fewestMissing) {
-            // It makes progress.
+            // More links have come up, so the timeout starts again.
             fewestMissing = missing.size();
             waitedNanos = 0;
         }
@@ -220,8 +231,8 @@ final class TransportMigration {
     }
 
     /**
-     * The change is decided, and its epoch has ended. Moves the group to this network path, and returns false if it is
-     * on it already.
+     * Switches the group to the given network path, after the change was decided and its epoch has ended. Returns false
+     * if the group already uses that path.
      */
     boolean commit(StackVote.Decision.Change change, NetworkPath path) {
         boolean migrates = path != paths.main();
@@ -235,7 +246,7 @@ final class TransportMigration {
         return migrates;
     }
 
-    /** The group stays on its transport. */
+    /** Cancels the migration, so that the group stays on its current transport. */
     void drop() {
         if (!to.isEmpty()) {
             LOG.info("group={} transport={} not needed", context.name(), to);

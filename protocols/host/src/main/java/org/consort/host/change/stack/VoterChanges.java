@@ -24,15 +24,21 @@ import org.consort.spi.protocol.VoterSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks an operator's request for other voters, and repeats it to all members until the protocol has committed it. The
- * request names the voters that it expects, so a repetition changes nothing. Group's thread.
+ * Carries out an operator's request to change the voters of a durable group. It checks the request, and then resends it
+ * to all members until the protocol has committed it. The request includes the expected current voters, so it is
+ * idempotent. Runs on the group's thread.
  */
 public final class VoterChanges {
 
     private static final int TIMEOUT_FACTOR = 5;
     private static final int VOTER_LIMIT = 255;
 
-    /** @param again repeats the request from the start; empty unless the group still gives out votes by itself */
+    /**
+     * A pending request to change the voters.
+     *
+     * @param again restarts the request from the beginning; empty unless the group still makes joiners voters
+     *     automatically
+     */
     private record Request(
             Optional<Runnable> again,
             List<VoterId> expected,
@@ -144,7 +150,10 @@ public final class VoterChanges {
         return voters.stream().map(VoterId::name).toList();
     }
 
-    /** Called at every tick of a member. */
+    /**
+     * Completes the pending request if it was committed or has timed out, and otherwise resends it. Called at every
+     * tick while this node is a member.
+     */
     public void tick(long nowNanos) {
         Request open = request;
         if (open == null) {
@@ -157,7 +166,8 @@ public final class VoterChanges {
         } else if (open.again().isPresent()
                 && voters.size() > open.expected().size()
                 && voters.containsAll(open.expected())) {
-            // A joiner got its vote first. That is no conflict between operators.
+            // A joiner has automatically become a voter in the meantime. That is not a conflict between operators, so
+            // the request is restarted.
             request = null;
             open.again().get().run();
         } else if (!voters.equals(open.expected()) || nowNanos >= open.untilNanos()) {
@@ -174,7 +184,7 @@ public final class VoterChanges {
         }
     }
 
-    /** Another node repeats its operator's request. */
+    /** Passes a request to change the voters, which another member has forwarded for its operator, to the protocol. */
     public void onRequest(Peer from, ByteReader in, long nowNanos) {
         List<VoterId> expected = read(in);
         List<VoterId> wanted = read(in);

@@ -39,11 +39,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a running group on the modules that are installed. After any change, it compares the versions that the group
- * uses with the preferred installed versions. It <em>releases</em> each version that is outdated, and then
- * <em>adopts</em> each version that is missing. No step depends on which change has caused it, so the order of the
- * changes does not matter. If a module is missing for longer than {@code replace.limit.ms}, this node leaves the group
- * until it has what the group needs. Thread-safe.
+ * Keeps a running group on the currently installed versions of its models, protocol and transports, so that their
+ * bundles can be updated without a restart. After any change, it compares the versions that the group uses with the
+ * preferred installed versions. It <em>releases</em> each version that is outdated, and then <em>adopts</em> each
+ * version that is missing. No step depends on which change has triggered it, so the order of the changes does not
+ * matter. If a module is missing for longer than {@code replace.limit.ms}, this node leaves the group until it has the
+ * modules that the group needs. Thread-safe.
  */
 public final class BundleUpdates {
 
@@ -65,15 +66,15 @@ public final class BundleUpdates {
     }
 
     /**
-     * The steps of a chain run one after the other. Transports have a separate chain, since the other steps may need a
-     * transport.
+     * A sequence of update steps that run one after the other. Transports have their own sequence, because the steps
+     * for other modules may need a transport.
      */
     private enum Chain {
         MODULES,
         TRANSPORTS
     }
 
-    /** The parts of the current member that carry out updates. */
+    /** The components of the current member that carry out updates. */
     public record Running(
             MemberContext context,
             GroupState state,
@@ -91,10 +92,13 @@ public final class BundleUpdates {
     private final Map<Missing, Registration> limits = new LinkedHashMap<>();
     private final Map<Chain, CompletableFuture<Boolean>> last = new EnumMap<>(Chain.class);
 
-    /** The models that the setting {@code abstractions} excludes, and that were logged. */
+    /**
+     * The names of the models that the setting {@code abstractions} excludes, and for which that has already been
+     * logged.
+     */
     private final Set<String> unlisted = ConcurrentHashMap.newKeySet();
 
-    /** @param running the current member; empty between two incarnations */
+    /** @param running supplies the current member; empty between two incarnations */
     public BundleUpdates(
             GroupContext groupContext,
             GroupModels models,
@@ -152,7 +156,7 @@ public final class BundleUpdates {
         return next;
     }
 
-    /** Stops at the first result that is false. */
+    /** Runs the step for each item in sequence, and stops at the first result that is false. */
     private static <T> CompletableFuture<Boolean> inTurn(
             Collection<T> items, Function<T, CompletableFuture<Boolean>> step) {
         CompletableFuture<Boolean> result = inPlace();
@@ -178,12 +182,13 @@ public final class BundleUpdates {
     // ---- starting a member
 
     /**
-     * Returns true if no member can start now because a module is missing. Then {@code retry} runs when the module may
-     * be back.
+     * Returns true if no member can start now because a module is missing. In that case, {@code retry} is scheduled to
+     * run after a short delay.
      */
     public boolean delayStart(List<String> seeds, Runnable retry) {
         if (isOverdue(status.transport())) {
-            // The group may have moved meanwhile. Its members answer on the transport of the seeds too.
+            // Falls back to a transport of the seeds. The group may have moved to another transport meanwhile, and its
+            // members also answer on the transport of the seeds.
             seeds.stream()
                     .map(seed -> TransportAddress.parse(
                             seed, groupContext.requestedSettings().transport()))
@@ -217,7 +222,8 @@ public final class BundleUpdates {
     }
 
     /**
-     * Ends a member that started while a module was being removed, or gives it a model that was installed meanwhile.
+     * Ends a member that has started while a module was being removed. Otherwise gives the member any model that was
+     * installed meanwhile.
      */
     public void endIfModuleMissing(MemberContext begun) {
         String absent = missingAtStart();
@@ -228,7 +234,10 @@ public final class BundleUpdates {
         }
     }
 
-    /** Without its transport or protocol, a member can't agree on a view, and would only wait for the timeout. */
+    /**
+     * Ends the member at once if its transport or protocol is missing. Without them it can't agree on a view in order
+     * to leave, and would only wait for the timeout.
+     */
     public void endIfUnableToLeave() {
         if (modules.isTransportAway(status.transport())
                 || modules.isAway(status.stack().protocol())) {
@@ -236,7 +245,10 @@ public final class BundleUpdates {
         }
     }
 
-    /** Names the missing modules that a member waits for before it starts; empty if there are none. */
+    /**
+     * Returns the names of the missing modules that a member has to wait for before it starts, or an empty string if
+     * there are none.
+     */
     private String missingAtStart() {
         List<Missing> all = new ArrayList<>();
         models.absent().forEach(name -> all.add(new Missing(Layer.MODEL, name)));
@@ -244,7 +256,8 @@ public final class BundleUpdates {
             all.add(new Missing(Layer.TRANSPORT, status.transport()));
         }
         String protocol = status.stack().protocol();
-        // If the protocol does not return, only a member can ask the group for its protocol, or force another protocol.
+        // The start does not wait for a protocol that has failed or was given up, because only a running member can ask
+        // the group for its current protocol, or force another protocol.
         if (modules.isAway(protocol)
                 && !modules.isGivenUp(protocol)
                 && status.failureOf(protocol).isEmpty()) {
@@ -267,7 +280,7 @@ public final class BundleUpdates {
         }
         updateLimits();
         return inMember((member, done) -> member.models().removing(slot, done))
-                // The member may end before it gets to this model.
+                // Releases the model again afterwards, because the member may have ended before it released this model.
                 .map(done -> done.thenCompose(may -> releaseModel(slot)))
                 .orElseGet(() -> {
                     slot.leave(ModelBundleUpdates.refusal(slot.name()));
@@ -320,7 +333,9 @@ public final class BundleUpdates {
                 });
     }
 
-    /** Prepares a model that the group does not have. It starts when the version levels are raised. */
+    /**
+     * Prepares an installed model that the group does not use yet. The model starts when the version levels are raised.
+     */
     private CompletableFuture<Boolean> install(ModelFactory factory) {
         List<String> allowed = groupContext.settings().abstractions();
         if (!allowed.isEmpty() && !allowed.contains(factory.name())) {
@@ -358,7 +373,10 @@ public final class BundleUpdates {
                 .orElseGet(BundleUpdates::inPlace);
     }
 
-    /** A member may have got a stand-in even if the version is the same as before, because it was briefly away. */
+    /**
+     * Adopts the installed version of a protocol. The member is notified even if the version is the same as before,
+     * because it may have received a stand-in while the bundle was briefly missing.
+     */
     private CompletableFuture<Boolean> adoptProtocol(String type) {
         boolean wasGivenUp = modules.isGivenUp(type);
         boolean wasUnusable = modules.adoptProtocol(type) && (status.forgetFailure(type) || wasGivenUp);
@@ -380,7 +398,8 @@ public final class BundleUpdates {
         }
         transport.leave();
         updateLimits();
-        // On another transport, nodes only look for the group. Its links break, and return with the next version.
+        // A transport that the group does not run on is only used by nodes that search for the group. Its links may
+        // simply break, and come up again with the next version.
         return transport
                 .channel()
                 .flatMap(channel -> isNeeded
@@ -389,7 +408,10 @@ public final class BundleUpdates {
                 .orElseGet(BundleUpdates::inPlace);
     }
 
-    /** Whether the group runs on a transport, or its member still runs on that transport's thread. */
+    /**
+     * Returns true if the group runs on the given transport, or this node's member still runs on that transport's
+     * thread.
+     */
     private boolean isNeeded(UpdatableTransport transport) {
         boolean isInUse = transport
                 .channel()
@@ -425,7 +447,7 @@ public final class BundleUpdates {
 
     // ---- the member
 
-    /** The member has reported a missing module, and may serve again. */
+    /** Makes the member update its status, because a module that it had reported as missing is back. */
     private void reportStatus() {
         running.get()
                 .map(Running::context)
@@ -436,7 +458,10 @@ public final class BundleUpdates {
                 }));
     }
 
-    /** Ends the current member, which retains its state for the next one. Completes when it has ended. */
+    /**
+     * Ends the current member so that it rejoins, retaining its state for the next incarnation. The future completes
+     * when the member has ended.
+     */
     private CompletableFuture<Void> renew(String why) {
         MemberContext member = running.get().map(Running::context).orElse(null);
         if (member == null) {
@@ -448,7 +473,10 @@ public final class BundleUpdates {
         return member.over();
     }
 
-    /** A member that waits for its transport has no thread, so the caller's thread ends it. */
+    /**
+     * Ends the member if it is paused waiting for its transport, and returns true in that case. Such a member has no
+     * thread, so it is ended on the calling thread.
+     */
     private static boolean renewIfPaused(MemberContext member, String why) {
         boolean isPaused = member.executor()
                 .channel()
@@ -461,8 +489,8 @@ public final class BundleUpdates {
     }
 
     /**
-     * Queues a command for the current member's thread. The result is empty if there is no member. It completes with
-     * true if the member ends first.
+     * Queues a command on the current member's thread, and returns its future, or empty if there is no member. The
+     * future completes with true if the member ends before the command completes it.
      */
     private Optional<CompletableFuture<Boolean>> inMember(BiConsumer<Running, CompletableFuture<Boolean>> command) {
         return running.get().map(member -> {
@@ -474,7 +502,9 @@ public final class BundleUpdates {
 
     // ---- replace.limit.ms
 
-    /** Runs a timer for exactly those modules that are missing or outdated now. */
+    /**
+     * Starts a timeout for each module that is now missing or outdated, and cancels the timeouts of all other modules.
+     */
     private synchronized void updateLimits() {
         List<Missing> missing = new ArrayList<>();
         models.slots().stream()
@@ -517,7 +547,7 @@ public final class BundleUpdates {
         } else if (!status.hasJoined()
                 && retained.index() == 0
                 && groupContext.settings().abstractions().isEmpty()) {
-            // The node has only assumed that the group has this model.
+            // Disables the model. This node has never joined, so it has only assumed that the group uses the model.
             models.slot(module.name).filter(slot -> slot.model().isEmpty()).ifPresent(slot -> slot.setEnabled(false));
         }
         running.get().ifPresent(member -> member.context().execute(() -> leave(member, why)));

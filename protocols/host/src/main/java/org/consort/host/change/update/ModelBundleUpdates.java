@@ -32,10 +32,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the models' state machines while the member runs. It waits until this member's submissions to the old machine
- * are answered, saves the state at an index of the log, keeps the machine's entries from there on, restores the state
- * into the new machine, and gives it the kept entries. A model that the group does not have has no state, so its
- * machine is simply created or stopped. Group's thread.
+ * Replaces a model's state machine with a new version while the member runs. It waits until this member's submissions
+ * to the old state machine are answered, and saves the state at one index of the log. A stand-in buffers the model's
+ * entries from there on. The state is then restored into the new state machine, which applies the buffered entries. A
+ * model that the group does not use has no state, so its state machine is simply created or stopped. Runs on the
+ * group's thread.
  */
 public final class ModelBundleUpdates {
 
@@ -44,7 +45,7 @@ public final class ModelBundleUpdates {
     private static final long POLL_NANOS = 2_000_000L;
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** A model that is being updated, or is about to be. */
+    /** The progress of the update of one model, from the start of its removal until the new version serves. */
     private final class Update {
         final ModelSlot slot;
         final CompletableFuture<Boolean> gone;
@@ -53,12 +54,15 @@ public final class ModelBundleUpdates {
         boolean settled;
         boolean isOverdue;
 
-        /** Set for the second drain, in which the machine's own entries are refused too. */
+        /** True during the second drain, in which the state machine's own submissions are refused too. */
         boolean refusesAll;
 
         long index;
 
-        /** Transfer executor. */
+        /**
+         * True once the old state machine's state is completely written to the spool. Used only on the transfer
+         * executor.
+         */
         boolean isSaved;
 
         @Nullable
@@ -94,7 +98,7 @@ public final class ModelBundleUpdates {
 
     private final Map<Integer, Update> updates = new LinkedHashMap<>();
 
-    /** The stand-ins of the models that the group has added, but that could not start here. */
+    /** The stand-ins of the models that the group has added, but that could not start at this node, by model name. */
     private final Map<String, ModelStandIn> postponed = new LinkedHashMap<>();
 
     public ModelBundleUpdates(
@@ -112,13 +116,13 @@ public final class ModelBundleUpdates {
         this.notStarted = context.conditions().source(Kind.TRANSFER_FAILING);
     }
 
-    /** The answer to submitters while a model is being updated. */
+    /** Returns the outcome with which submissions to a model are refused while it is being updated. */
     static Outcome.NotExecuted<?> refusal(String name) {
         return new Outcome.NotExecuted<>(
                 Outcome.Reason.BUSY, "model '" + name + "' is being replaced at this node; try again in a moment");
     }
 
-    /** The name of a model that is being updated; empty if there is none. */
+    /** Returns the name of a model that is being updated or has not started yet, or empty if there is none. */
     public Optional<String> updating() {
         return updates.values().stream()
                 .map(update -> update.slot)
@@ -128,7 +132,10 @@ public final class ModelBundleUpdates {
                 .or(() -> postponed.keySet().stream().findFirst());
     }
 
-    /** At every tick of a member. */
+    /**
+     * Raises or clears the condition that a model's bundle is missing. Called at every tick while this node is a
+     * member.
+     */
     public void tick() {
         missing.setIfLasting(updating()
                 .filter(name -> !postponed.containsKey(name))
@@ -146,8 +153,9 @@ public final class ModelBundleUpdates {
     }
 
     /**
-     * An added model may fail at all members at once. Unless the state is on disk, they have to continue without the
-     * model.
+     * Replaces a newly added model that has failed to start with a stand-in, so that the member continues without it.
+     * Such a model may fail at all members at once, and an in-memory group would lose its state if they all ended.
+     * Returns false if this node is not serving or the group is durable.
      */
     public boolean postpone(String model, Throwable failure) {
         if (!context.isServing() || state.isDurable()) {
@@ -158,7 +166,10 @@ public final class ModelBundleUpdates {
         return true;
     }
 
-    /** The group may add a model after this member has given up waiting for its withdrawal. */
+    /**
+     * Installs stand-ins for the group's models that have no state machine here. The group may add a model after this
+     * member has stopped waiting for the model's withdrawal to be ordered, and has removed it.
+     */
     public void postponeRemoved() {
         for (ModelSlot slot : models.slots()) {
             if (context.isServing()
@@ -189,8 +200,8 @@ public final class ModelBundleUpdates {
     }
 
     /**
-     * Gives a machine to exactly those of the models outside the group that are installed. A faulty one must not end
-     * the member.
+     * Makes the state machines of the models that the group does not use yet match the installed models. A faulty new
+     * model is discarded, because it must not end the member.
      */
     void followInstalled() {
         for (ModelSlot slot : models.slots()) {
@@ -256,15 +267,18 @@ public final class ModelBundleUpdates {
     }
 
     /**
-     * The current version of a model is about to be removed.
+     * Starts releasing the current version of a model, whose bundle is about to be removed.
      *
-     * @param gone completes with true when nothing here uses it any more
+     * @param gone completes with true when this member no longer uses that version
      */
     void removing(ModelSlot slot, CompletableFuture<Boolean> gone) {
         removing(slot, gone, context.now() + DRAIN_NANOS);
     }
 
-    /** The first snapshot needs all models. Without that snapshot, a member that ends would lose the state. */
+    /**
+     * Starts the release, but first waits until {@code dueNanos} for the first snapshot of a new durable log. That
+     * snapshot needs all models, and without it a member that ends would lose the state.
+     */
     private void removing(ModelSlot slot, CompletableFuture<Boolean> gone, long dueNanos) {
         boolean isNeeded = context.isServing() && slot.isEnabled() && state.awaitsFirstSnapshot();
         if (isNeeded && context.now() < dueNanos) {
@@ -278,9 +292,11 @@ public final class ModelBundleUpdates {
             context.finish(End.MUST_REJOIN, "model '" + slot.name() + "' is being replaced at " + context.self());
             return;
         }
-        // The machine may need entries of its own to answer the requests that are in the log already.
+        // The state machine may still submit its own entries, which it may need to answer the requests that are already
+        // in the log.
         context(update).refuse(Optional.of(update.refusal()), true);
-        // Draining waits for this announcement too. A raise that precedes it still finds the machine.
+        // The drain also waits for this announcement. So a raise of the version levels that is ordered before it still
+        // finds the state machine.
         upgrade.withdraw(slot.name());
         beginDrain(update);
     }
@@ -325,8 +341,8 @@ public final class ModelBundleUpdates {
     }
 
     /**
-     * This member's submissions are not answered in time. Only the old machine could answer them, so the member ends
-     * and retains its state.
+     * Ends the member so that it rejoins with its retained state, because its submissions were not answered in time and
+     * only the old state machine could answer them.
      */
     private void rejoin(Update update) {
         LOG.warn(
@@ -390,7 +406,7 @@ public final class ModelBundleUpdates {
         });
     }
 
-    /** Gives the model's entries to the stand-in from now on. */
+    /** Routes the model's entries to the stand-in from now on, and cancels the model's timers. */
     private void standIn(Update update) {
         state.machines()
                 .put(new StateMachineLookup.Model(
@@ -435,9 +451,9 @@ public final class ModelBundleUpdates {
     }
 
     /**
-     * Another version of a model was added.
+     * Restores the saved state into a newly installed version of a model, and resumes the model.
      *
-     * @param back completes with true when it serves, or has failed and is no longer used
+     * @param back completes with true when the new version serves, or has failed and is no longer used
      */
     void added(ModelSlot slot, CompletableFuture<Boolean> back) {
         Update update = updates.get(slot.number());
@@ -480,7 +496,10 @@ public final class ModelBundleUpdates {
         reject(update, failure);
     }
 
-    /** The new version has failed before it served. The saved state waits for another: it may be the group's last. */
+    /**
+     * Rejects a new version that has failed before it could serve. The saved state is kept for the next version,
+     * because it may be the group's last copy.
+     */
     private void reject(Update update, Throwable failure) {
         LOG.error(
                 "CONSORT-H603 model={} its new version can't restore what the old one saved: install a working version",
@@ -500,7 +519,7 @@ public final class ModelBundleUpdates {
             return;
         }
         state.machines().put(update.slot.with(machine));
-        // The level may have risen since the bundle was accepted.
+        // The group's version level may have been raised since the new bundle was accepted.
         Optional<String> tooOld = state.levels().refusal(state.machines().versions());
         if (tooOld.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", context.name(), tooOld.get());
@@ -536,7 +555,10 @@ public final class ModelBundleUpdates {
         context.executors().transfer().execute(update.state::discard);
     }
 
-    /** The member has ended, and its machines have stopped: nothing here uses any version of a model. */
+    /**
+     * Finishes all updates in progress. Called when the member has ended and its state machines have stopped, so that
+     * it no longer uses any version of a model.
+     */
     public void close() {
         for (Update update : List.copyOf(updates.values())) {
             stop(update);

@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the protocol's instance while the member runs. The group begins another epoch with the same stack, and this
- * member's instance for it is created when the next version is available. The old version's instance stays until every
- * member has ended its epoch, so it holds everything that it has acknowledged for as long as any member may ask for it.
- * Group's thread.
+ * Replaces the protocol instance with one from a new version of its bundle while the member runs. The group begins a
+ * new epoch with the same stack, and this member creates its instance for that epoch when the new version is available.
+ * The old version's instance stays until every member has ended the old epoch, so that everything it has acknowledged
+ * remains available for as long as any member may ask for it. Runs on the group's thread.
  */
 public final class ProtocolBundleUpdate implements MembershipListener {
 
@@ -57,9 +57,10 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     /**
-     * This version of a protocol is about to be removed.
+     * Starts releasing a version of a protocol whose bundle is about to be removed.
      *
-     * @param gone completes with true when no instance of it is left. If necessary, the member ends for that
+     * @param gone completes with true when no instance of that version is left. If necessary, the member ends to
+     *     achieve that
      */
     void removing(ProtocolFactory factory, CompletableFuture<Boolean> gone) {
         if (!context.isServing()) {
@@ -68,7 +69,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
         }
         removals.put(factory, gone);
         if (!epochs.isRunning(factory) && epochs.uses(factory)) {
-            // It was prepared for the next epoch, and is created again later.
+            // The instance was only prepared for the next epoch, and can be created again later.
             epochs.dropPrepared();
         }
         if (epochs.uses(factory)) {
@@ -79,7 +80,10 @@ public final class ProtocolBundleUpdate implements MembershipListener {
                 .after(context.settings().replaceNanos() / 2, () -> context.execute(() -> giveUp(factory)));
     }
 
-    /** Called at every tick, and when something may have changed. */
+    /**
+     * Completes the removal of versions that are no longer used, and proposes a new epoch while an outdated version
+     * still runs. Called at every tick, and whenever that may have changed.
+     */
     public void tick(long nowNanos) {
         if (removals.isEmpty() || !context.isServing()) {
             return;
@@ -133,7 +137,10 @@ public final class ProtocolBundleUpdate implements MembershipListener {
         reportStandIn();
     }
 
-    /** Called when an epoch has begun. If a stand-in has begun it in place of the protocol, reports that. */
+    /**
+     * Reports the group as stalled if the current epoch runs on a stand-in because the protocol is missing. Called when
+     * this member has joined or begun an epoch.
+     */
     private void reportStandIn() {
         absent().ifPresent(type -> {
             state.stallForUpdate(type);
@@ -145,8 +152,8 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     /**
-     * The type of the protocol that a stand-in replaces now: at a member, or at a joiner, which would come into the
-     * group with the stand-in.
+     * Returns the type of the protocol that is currently replaced by a stand-in, or empty if there is no stand-in. That
+     * applies both to a member and to a joiner, which would enter the group with the stand-in.
      */
     Optional<String> absent() {
         ProtocolFactory runsOn = state.stack().factory();
@@ -154,10 +161,10 @@ public final class ProtocolBundleUpdate implements MembershipListener {
     }
 
     /**
-     * Replaces the stand-in of a protocol that is installed, if there is a stand-in.
+     * Replaces the stand-in, if there is one, with an instance of the protocol version that is now installed.
      *
      * @param wasUnusable whether the protocol had failed, or was given up
-     * @param back completes with true when it works, or is not needed
+     * @param back completes with true when the new version runs, or is not needed
      */
     void installed(ProtocolFactory factory, boolean wasUnusable, CompletableFuture<Boolean> back) {
         boolean hasStandIn = absent().filter(factory.type()::equals).isPresent();
@@ -189,7 +196,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
         }
     }
 
-    /** The member has ended, and with it all instances. */
+    /** Completes all pending removals. Called when the member has ended, and with it all protocol instances. */
     public void close() {
         removals.values().forEach(gone -> gone.complete(true));
         removals.clear();

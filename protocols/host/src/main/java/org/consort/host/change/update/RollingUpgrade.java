@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Announces this member's versions if they differ from the group's {@link VersionLevels}, and submits an operator's
- * request to raise those. Group's thread.
+ * Handles this member's part in a rolling upgrade. It announces the member's installed versions in the log if they
+ * differ from the group's {@link VersionLevels}, and submits an operator's request to raise the levels. Runs on the
+ * group's thread.
  */
 public final class RollingUpgrade implements MembershipListener {
 
@@ -60,11 +61,14 @@ public final class RollingUpgrade implements MembershipListener {
 
     @Override
     public void viewInstalled(View view, View before, List<String> lost) {
-        // A new member may be an operator.
+        // The announcement lists the members that this node accepts as operators, and a new member may be one of them.
         announceIfAhead();
     }
 
-    /** Called at every tick of a member. Notices the update of a bundle. */
+    /**
+     * Announces the installed versions again if a bundle update has changed them. Called at every tick while this node
+     * is a member.
+     */
     public void tick() {
         Map<String, WireVersion> now = state.machines().versions();
         if (!withdrawn.isEmpty()) {
@@ -81,8 +85,8 @@ public final class RollingUpgrade implements MembershipListener {
     }
 
     /**
-     * A model's bundle is stopping. If the group does not have the model, this announces that it can't be added, until
-     * {@link #endWithdrawal}.
+     * Withdraws a model whose bundle is stopping, until {@link #endWithdrawal} is called. If the group does not use the
+     * model yet, this announces that the model can't be added.
      */
     void withdraw(String model) {
         withdrawn.add(model);

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Updates the transport while the member runs. The port is closed only when every node that could take that for a crash
- * has acknowledged that it won't. If one does not, this member ends instead, and then the closed port correctly
- * indicates that it is gone. Group's thread.
+ * Replaces the transport with a new version of its bundle while the member runs. The port is closed only after every
+ * node that could mistake the closed port for a crash has acknowledged the announcement. If a node does not acknowledge
+ * it in time, this member ends instead, and the closed port then correctly indicates that it is gone. Runs on the
+ * group's thread.
  */
 public final class TransportBundleUpdate {
 
@@ -59,10 +60,10 @@ public final class TransportBundleUpdate {
     }
 
     /**
-     * The transport is about to be removed.
+     * Starts releasing a transport whose bundle is about to be removed.
      *
-     * @param over the channel that the group runs on, or this member runs on
-     * @param gone completes with true when nothing of this member uses it any more
+     * @param over the channel that the group runs on, or on whose thread this member runs
+     * @param gone completes with true when this member no longer uses the transport
      */
     void removing(UpdatableChannel over, CompletableFuture<Boolean> gone) {
         if (!context.isServing()) {
@@ -80,13 +81,15 @@ public final class TransportBundleUpdate {
     }
 
     /**
-     * Called at every tick. Repeats the announcement to nodes that have not acknowledged it, since it may be lost.
-     * Checks again who is missing, since some of them may have died.
+     * Repeats the announcement to the nodes that have not acknowledged it, because it may have been lost. Also checks
+     * again whether any acknowledgement is still needed, because some of these nodes may have died. Called at every
+     * tick.
      */
     public void tick() {
         if (removal.isPresent()) {
             announce(context.now());
-            // Not from within a duty cycle, which would continue with parts that are paused then.
+            // Runs as a separate task, because the current duty cycle would otherwise continue after the member has
+            // been paused.
             context.execute(this::freezeIfAcknowledged);
         }
     }
@@ -102,7 +105,10 @@ public final class TransportBundleUpdate {
         }
     }
 
-    /** A node no longer takes a closed port here for a crash, until it is told that this member is back. */
+    /**
+     * Records a node's acknowledgement that it won't mistake this member's closed port for a crash until this member
+     * announces that it is back.
+     */
     public void acknowledged(MemberId by, long its) {
         if (removal.isPresent() && its == token) {
             acknowledgedBy.add(by);
@@ -111,8 +117,8 @@ public final class TransportBundleUpdate {
     }
 
     /**
-     * Whether a node knows this member, may be alive, and has not acknowledged yet. It is in the view, was in an
-     * earlier one, or is linked for another reason.
+     * Returns true if an acknowledgement from the peer is still needed: the peer may be alive, has not acknowledged
+     * yet, and is in the view, was in an earlier view, or has a link with this member.
      */
     private boolean mustAcknowledge(Peer peer) {
         boolean linked = peer.isOutboundUp() || peer.isInboundUp();
@@ -133,7 +139,7 @@ public final class TransportBundleUpdate {
         context.status().state(Group.State.BLOCKED, "the transport is being replaced at this node");
         UpdatableChannel over = channel.orElseThrow();
         if (context.executor().isOn(over)) {
-            // From here on, nothing of this member runs.
+            // After this call, no code of this member runs until the next version of the transport opens.
             over.freeze();
             gone.complete(true);
         } else {
@@ -141,7 +147,10 @@ public final class TransportBundleUpdate {
         }
     }
 
-    /** The timeout of one update has passed. The current update may be a later one. */
+    /**
+     * Ends this member if the update with the given token is still waiting for acknowledgements at its timeout. The
+     * token is checked because the current update may be a later one.
+     */
     private void giveUp(long its) {
         if (removal.isPresent() && its == token) {
             String silent = peers.all().stream()
@@ -154,15 +163,17 @@ public final class TransportBundleUpdate {
         }
     }
 
-    /** Announces to the members that this one will be silent on purpose, for at most {@code maxNanos}. */
+    /** Announces to the other members that this member will deliberately be silent for at most {@code maxNanos}. */
     public void announcePause(long maxNanos) {
-        // During an update of the transport, the others already expect this member to be away for longer.
+        // During an update of the transport, the other members already expect this member to be silent for longer.
         if (removal.isEmpty()) {
             sender.toMembers(FrameKind.PAUSE, new ByteWriter().putLong(maxNanos), context.now());
         }
     }
 
-    /** Another node announces that it closes its port for an update, or that it is back. */
+    /**
+     * Handles and acknowledges another node's announcement that it closes its port for an update, or that it is back.
+     */
     public void announced(Peer from, ByteReader in, long nowNanos) {
         long its = in.getLong();
         long most = in.getLong();
@@ -172,14 +183,14 @@ public final class TransportBundleUpdate {
         sender.send(from.id, FrameKind.AWAY_HEARD, new ByteWriter().putLong(its), nowNanos);
     }
 
-    /** A link is up. A node that was told that this member is away is told that it is back. */
+    /** Announces to a peer whose link has come up that this member is back after an update of its transport. */
     public void linked(MemberId peer) {
         if (wasAway && removal.isEmpty()) {
             sender.send(peer, FrameKind.AWAY, new ByteWriter().putLong(token).putLong(0), context.now());
         }
     }
 
-    /** The member has ended. */
+    /** Completes the pending removal, if any. Called when the member has ended. */
     public void close() {
         removal.ifPresent(gone -> gone.complete(true));
         removal = Optional.empty();

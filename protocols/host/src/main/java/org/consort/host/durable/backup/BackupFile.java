@@ -27,10 +27,10 @@ import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.UndeliveredTail;
 
 /**
- * The format of a backup: a line of text; then, as parts of {@link StreamFraming}, the group's name, the
- * {@link BackupLabel}, the snapshot, each later block or view, an empty part, and the last indexes of the epochs that
- * end after the snapshot; zeros up to a multiple of 512 bytes; the SHA-256 of all that. {@code etcdctl} requires such
- * an end.
+ * Writes and reads backup files. A backup begins with a line of text that identifies the format. These parts of
+ * {@link StreamFraming} follow: the group's name, the {@link BackupLabel}, the snapshot, each later block or view, an
+ * empty part, and the last indexes of the epochs that end after the snapshot. The file is then padded with zeros to a
+ * multiple of 512 bytes, and ends with the SHA-256 of everything before. {@code etcdctl} requires this kind of ending.
  */
 public final class BackupFile {
     private static final FileFormat FORMAT = new FileFormat("Consort backup 1\n");
@@ -44,7 +44,7 @@ public final class BackupFile {
     /**
      * Writes a backup of this state, and flushes the stream.
      *
-     * @param now the time of the backup, unless the state is from a backup itself and keeps its label
+     * @param now the time for the backup's label. It is ignored if the state comes from a backup, whose label is kept
      */
     public static void write(SavedState state, Instant now, OutputStream to) throws IOException {
         BackupLabel label = state.label().orElse(new BackupLabel(now, true, ""));
@@ -102,9 +102,9 @@ public final class BackupFile {
     }
 
     /**
-     * Verifies a backup, and reads all but the models' states.
+     * Verifies a backup's checksum, and reads everything except the models' states.
      *
-     * @throws IOException if it is damaged, or not a backup
+     * @throws IOException if the file is damaged, or is not a backup
      */
     public static SavedState read(Disk disk, String file) throws IOException {
         verify(disk, file);
@@ -156,7 +156,7 @@ public final class BackupFile {
                 digest.update(piece);
                 piece = in.readNBytes(BUFFER_BYTES);
             }
-            // The digest begins a sector, so it never spans two pieces.
+            // The digest starts at a sector boundary, so it never spans two pieces.
             int end = Math.max(0, piece.length - DIGEST_BYTES);
             digest.update(piece, 0, end);
             if (!Arrays.equals(digest.digest(), Arrays.copyOfRange(piece, end, piece.length))) {

@@ -6,30 +6,30 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * When a backup was taken, and whether it is partial.
+ * The metadata of a backup: when it was taken, and whether it is partial.
  *
- * @param time by the clock of the machine that wrote the backup. It is stored in milliseconds
+ * @param time when the backup was written, by the clock of the machine that wrote it. It is stored in milliseconds
  * @param isExport whether the backup was made from a log, whose last entry may be much older than this time
  * @param omitted what a partial backup lacks, as a phrase for operators; empty if the backup is complete
  */
 public record BackupLabel(Instant time, boolean isExport, String omitted) {
 
-    /** The label of a backup of a running group. */
+    /** Creates the label for a backup of a running group. */
     public BackupLabel(Instant time, String omitted) {
         this(time, false, omitted);
     }
 
-    /** Whether a group that is restored from the backup lacks a part of the state. */
+    /** Returns true if a group that is restored from the backup would lack a part of the state. */
     public boolean isPartial() {
         return !omitted.isEmpty();
     }
 
-    /** The label of a copy that lacks this too. */
+    /** Returns the label for a copy of the backup that additionally lacks the given content. */
     BackupLabel lacking(String more) {
         return new BackupLabel(time, isExport, isPartial() ? omitted + ", and " + more : more);
     }
 
-    /** Completes the sentence "The backup was", for operators. */
+    /** Returns a description for operators, which completes the sentence "The backup was ...". */
     public String describe() {
         Instant seconds = time.truncatedTo(ChronoUnit.SECONDS);
         String partial = "partial: it lacks " + omitted;

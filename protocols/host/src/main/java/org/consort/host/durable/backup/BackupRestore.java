@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bootstraps a group from the backup in this node's log directory. The group is new in all but its state: it has its
- * own timeline, and the configured stack and policy. {@link org.consort.host.durable.storage.LogStorage} deletes the
- * file afterwards. Group's thread.
+ * Bootstraps a group from the backup file in this node's log directory. Only the state comes from the backup: the new
+ * group has its own timeline, and the configured stack and policy. {@link org.consort.host.durable.storage.LogStorage}
+ * deletes the file afterwards. Runs on the group's thread.
  */
 public final class BackupRestore {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestore.class);
@@ -74,7 +74,8 @@ public final class BackupRestore {
         saved.replay(state::replay, state::replay);
         state.vote().forget();
         long timeline = context.environment().timeBasedId();
-        // Revisions and fencing tokens continue from the time of the timeline.
+        // Revisions and fencing tokens continue from the timestamp of the new timeline, so that timestamp must be later
+        // than the backup's.
         if (Timelines.startMillis(timeline) <= state.lineage().restartMillis()) {
             fail("revisions would repeat, because this machine's clock is too far behind. Correct it");
             return;
@@ -90,7 +91,8 @@ public final class BackupRestore {
                 saved.label().orElseThrow().describe(),
                 absent.isEmpty() ? "" : ". These models are not in the backup, and start empty: " + absent);
         membership.bootstrap(timeline, saved.lastIndex() + 1, state.view().nextOrdinal());
-        // A group without entries would yield to any other, and not count as the last copy of anything.
+        // Counts the restore as an entry. A group without entries would yield to any other group, and would not count
+        // as the last copy of any data.
         state.lineage().applied();
     }
 

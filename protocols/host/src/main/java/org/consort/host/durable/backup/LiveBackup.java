@@ -17,21 +17,22 @@ import org.consort.host.kernel.ordering.LinearizableReads;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ValueFuture;
 
-/** Takes backups of a running group, one at a time. Any thread. */
+/** Takes backups of a running group, one at a time. May be called from any thread. */
 public final class LiveBackup {
     private final AtomicBoolean isWriting = new AtomicBoolean();
 
     /**
-     * What a backup contains.
+     * Selects what a backup contains.
      *
-     * @param capture returns an empty value if the state has no such parts. Group's thread
+     * @param capture takes the snapshot on the group's thread; returns empty if the state does not have the selected
+     *     parts
      * @param omitted see {@link BackupLabel#omitted}
      */
     public record Content(Function<GroupState, Optional<GroupSnapshot>> capture, String omitted) {
-        /** The whole state. */
+        /** Selects the whole state. */
         public static final Content ALL = new Content(state -> Optional.of(state.snapshot()), "");
 
-        /** Some parts of one model. */
+        /** Selects only the given parts of one model. */
         public static Content of(String model, Set<String> parts) {
             Set<String> wanted = Set.copyOf(parts);
             return new Content(
@@ -57,7 +58,7 @@ public final class LiveBackup {
         return ValueFuture.of(result);
     }
 
-    /** Group's thread. */
+    /** Takes the snapshot, and starts writing the backup on a worker thread. Must be called on the group's thread. */
     private void capture(
             MemberContext context,
             GroupState state,
@@ -93,7 +94,7 @@ public final class LiveBackup {
             snapshot.discard();
             then.accept(failure(WatchedStream.stalled()));
         });
-        // Not on the transfer executor: a slow reader must not hold up compaction or joins.
+        // The transfer executor is not used, because a slow reader of the backup must not hold up compaction or joins.
         context.executors().workers().execute(() -> {
             Outcome<Receipt> outcome = new Outcome.Done<>(at, at);
             try {

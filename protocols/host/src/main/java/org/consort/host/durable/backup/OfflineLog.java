@@ -34,8 +34,8 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
 /**
- * Reads the log of a stopped node. Only the protocol can decode its records, so this resumes an instance that has no
- * links and no disk.
+ * Reads the durable log of a stopped node, for offline tools. Only the protocol can decode its records, so this class
+ * resumes a protocol instance that has no links and no disk.
  */
 public final class OfflineLog {
     private static final Pattern DIRECTORY = Pattern.compile("[/\\\\]log-([^/\\\\]+)$");
@@ -43,9 +43,9 @@ public final class OfflineLog {
     private OfflineLog() {}
 
     /**
-     * Verifies a log, and returns all that it holds. The protocol must be on the class path.
+     * Verifies a log, and returns its snapshot and all later entries. The log's protocol must be on the class path.
      *
-     * @throws IOException if the log is damaged, or there is none
+     * @throws IOException if the log is damaged, or there is no log
      */
     public static SavedState read(Disk disk) throws IOException {
         Optional<EpochLogFiles> log = LogFiles.read(disk);
@@ -88,16 +88,17 @@ public final class OfflineLog {
     /**
      * Appends the entries of one epoch to the tail, and returns the last index that is known to be committed.
      *
-     * @param next empty for the last epoch, whose uncommitted entries are appended too
+     * @param next the start of the next epoch; empty for the last epoch, whose uncommitted entries are appended too
      */
     private static long readEpoch(EpochRecords epoch, Optional<EpochBoundary> next, List<UndeliveredTail.Entry> tail)
             throws IOException {
         EpochBoundary start = epoch.start();
-        // Nobody answers, so it does not matter for which voter the instance acts.
+        // No peer answers the instance, so it does not matter which voter it acts as.
         MemberId self = new MemberId("offline", 0);
         Deliveries deliveries = new Deliveries(
                 start.lastIndex(), next.map(EpochBoundary::lastIndex).orElse(Long.MAX_VALUE));
-        // The instance stays open, because the tail borrows its slabs. They are on the heap.
+        // The instance is not closed, because the tail still references its slabs. They are on the heap, so nothing
+        // leaks.
         DurableProtocol protocol = (DurableProtocol) factory(start.stack().protocol())
                 .create(new Settings("the log", start.stack().settings()), self, deliveries);
         epoch.replay(protocol::recovered);
@@ -114,7 +115,10 @@ public final class OfflineLog {
         return deliveries.lastIndex;
     }
 
-    /** Only a node needs the file 'owner'. Without it, the name of the directory tells the group. */
+    /**
+     * Returns the name of the log's group from the file 'owner'. Only a running node requires that file, so if it is
+     * missing, the name is taken from the directory's name.
+     */
     private static String groupOf(Disk disk) throws IOException {
         if (!LogOwner.isMissing(disk)) {
             return LogOwner.read(disk).group();
@@ -136,13 +140,13 @@ public final class OfflineLog {
                         new IOException("the log was written by protocol '" + type + "', which is not installed"));
     }
 
-    /** Collects what the protocol knows to be committed. */
+    /** A protocol context that only collects the blocks and views that the protocol delivers as committed. */
     private static final class Deliveries implements DurableContext {
         final List<UndeliveredTail.Entry> entries = new ArrayList<>();
         final long endIndex;
         long lastIndex;
 
-        /** @param endIndex the last entry of the epoch */
+        /** @param endIndex the index of the last entry of the epoch */
         Deliveries(long lastIndex, long endIndex) {
             this.lastIndex = lastIndex;
             this.endIndex = endIndex;

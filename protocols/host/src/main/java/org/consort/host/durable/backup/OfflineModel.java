@@ -28,11 +28,17 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
-/** Runs one model over a saved state, without a node and without the other models. */
+/**
+ * Loads a saved state into a single model, so that offline tools can read it without a node and without the other
+ * models.
+ */
 public final class OfflineModel {
     private OfflineModel() {}
 
-    /** Returns the API of the model of this type on the class path. Only local reads work, and nothing expires. */
+    /**
+     * Finds the model with the given API type on the class path, loads the saved state into it, and returns its API.
+     * Only local reads work, and nothing expires.
+     */
     public static <T> T load(SavedState saved, Class<T> type) throws IOException {
         ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
@@ -40,7 +46,7 @@ public final class OfflineModel {
                 .findFirst()
                 .orElseThrow(() -> new IOException("no installed model provides " + type.getName()));
         GroupSnapshot.Head head = saved.head();
-        // A model shows its state only to a member.
+        // The stub pretends to be an active member, because a model serves reads only at a member.
         Group group = stub(
                 Group.class,
                 Map.of("name", saved.group(), "self", head.view().oldest().id(), "state", Group.State.ACTIVE));
@@ -56,7 +62,8 @@ public final class OfflineModel {
                         machine.restore(part);
                     }
                 }));
-        // No entry is this member's, and nobody listens, so the queue and the callbacks stay unused.
+        // The submission queue and the callbacks stay unused, because no entry comes from this member and there are no
+        // listeners.
         Callbacks callbacks = new Callbacks(saved.group(), stub(Environment.TaskExecutor.class, Map.of()), () -> 1);
         LogApplier applier = new LogApplier(
                 new MemberId("offline", 1),
@@ -82,8 +89,8 @@ public final class OfflineModel {
     }
 
     /**
-     * An object that has these results, by method name. Other calls have no effect: clocks stand still, and requests
-     * never complete.
+     * Returns a proxy whose methods return the given results, by method name. Other calls have no effect: clocks stay
+     * at zero, and futures never complete.
      */
     private static <T> T stub(Class<T> type, Map<String, Object> results) {
         Map<Class<?>, Object> nothing = Map.of(

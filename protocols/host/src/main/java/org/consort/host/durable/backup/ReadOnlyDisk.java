@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.consort.host.base.runtime.Disk;
 
 /**
- * A directory that is only read, perhaps on a file system that accepts no writes any more.
+ * A {@code Disk} that only reads a directory, which may be on a file system that no longer accepts writes.
  *
- * @param directory where it is
+ * @param directory the directory to read
  * @param progress called with the number of bytes of each read
  */
 public record ReadOnlyDisk(Path directory, LongConsumer progress) implements Disk {
@@ -52,7 +52,9 @@ public record ReadOnlyDisk(Path directory, LongConsumer progress) implements Dis
                 "the node stopped while it was setting the log in " + where() + " aside: start it once to finish that");
     }
 
-    /** Keeps the file: a reader of a log deletes only leftovers that it ignores. */
+    /**
+     * Does nothing. That is safe because code that reads a log deletes only leftover files, which it ignores anyway.
+     */
     @Override
     public void delete(String name) {}
 

@@ -16,16 +16,16 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.UndeliveredTail;
 
 /**
- * A group's state in a backup or a log: a snapshot, and the entries after it. It has none of the protocol's records.
- * The entries stay unapplied, so making a backup from a log needs no model.
+ * A group's state as it was read from a backup or a log: a snapshot, and the entries after it. It contains none of the
+ * protocol's own records. The entries are not applied, so a backup can be made from a log without any model.
  *
  * @param group the group's name
- * @param label of a backup; empty for a log
- * @param snapshot in the format of {@link GroupSnapshot}; its checksum has been verified
- * @param head of the snapshot
- * @param tail atomic blocks and views
+ * @param label the label of a backup; empty for a log
+ * @param snapshot the snapshot, in the format of {@link GroupSnapshot}; its checksum has been verified
+ * @param head the host's part of the snapshot
+ * @param tail the atomic blocks and views after the snapshot
  * @param epochEnds the last index of each epoch that ends after the snapshot, in order
- * @param committedIndex later entries may or may not have been committed
+ * @param committedIndex the last index that is known to be committed; later entries may or may not have been committed
  */
 public record SavedState(
         String group,
@@ -41,22 +41,22 @@ public record SavedState(
         void accept(Block block, long firstIndex, long epoch);
     }
 
-    /** Bytes that can be read several times. */
+    /** A source of bytes that can be read several times. */
     public interface Source {
-        /** Reads them from the beginning. */
+        /** Passes a stream of the bytes, from their beginning, to the given function. */
         void read(SnapshotFile.Use<?> use) throws IOException;
     }
 
-    /** The index of the last entry. */
+    /** Returns the index of the last entry. */
     public long lastIndex() {
         return head.lastIndex()
                 + tail.stream().mapToLong(UndeliveredTail.Entry::indexes).sum();
     }
 
     /**
-     * The state after the entry with this index.
+     * Returns this state truncated after the entry with the given index.
      *
-     * @throws IllegalArgumentException if that is before the snapshot, or after the last entry
+     * @throws IllegalArgumentException if the index is before the snapshot, or after the last entry
      */
     public SavedState until(long index) {
         if (index < head.lastIndex() || index > lastIndex()) {
@@ -86,7 +86,7 @@ public record SavedState(
         return new Block(block.origin(), block.level(), entries, block.slab(), block.offset(), length);
     }
 
-    /** Hands out the tail in order: each block with its first index and its epoch, and each view. */
+    /** Passes the tail to the consumers in log order: each block with its first index and its epoch, and each view. */
     void replay(BlockConsumer blocks, Consumer<View> views) {
         long index = head.lastIndex() + 1;
         int endedEpochs = 0;
@@ -103,7 +103,7 @@ public record SavedState(
         }
     }
 
-    /** Describes each model of the snapshot and each later entry in a line that begins with its index. */
+    /** Prints one line for each model in the snapshot and for each later entry. Each line begins with the log index. */
     public void dump(Consumer<String> lines) throws IOException {
         EntryFormatter formatter = new EntryFormatter();
         snapshot.read(in -> GroupSnapshot.read(in, (model, part) -> {

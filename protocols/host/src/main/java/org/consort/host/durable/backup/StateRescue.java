@@ -31,11 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the state of a group in memory before this node gives it up, if no other copy may remain. A rescue file is a
- * {@link BackupFile}, and only an operator can decide to restore it. Files are written on the transfer executor.
+ * Saves the state of an in-memory group to a rescue file before this node discards it, in cases where no other copy may
+ * remain. A rescue file is a {@link BackupFile}, and only an operator can decide to restore it. Files are written on
+ * the transfer executor, and failed writes are retried.
  */
 public final class StateRescue {
-    /** Tells the operator about a file. */
+    /** Reports a written rescue file to the operator. */
     private interface Report {
         void saved(Path file, List<String> incompleteModels);
     }
@@ -43,7 +44,10 @@ public final class StateRescue {
     private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
-    /** How long the models of a failed member wait for each other. Kubernetes kills a pod after 30 s. */
+    /**
+     * How long to wait for all models of a failed member to write their state, before a partial file is saved.
+     * Kubernetes kills a pod after 30 s.
+     */
     private static final long PATIENCE_NANOS = 10_000_000_000L;
 
     private final GroupContext groupContext;
@@ -52,7 +56,9 @@ public final class StateRescue {
     private final AtomicBoolean isListDue = new AtomicBoolean();
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
-    /** Complete unless a copy is pending. Replaced on the transfer executor. */
+    /**
+     * A future that is complete unless a copy is pending after a failed write. It is replaced on the transfer executor.
+     */
     private volatile CompletableFuture<Void> nonePending = written;
 
     public StateRescue(GroupContext groupContext) {
@@ -60,25 +66,28 @@ public final class StateRescue {
         this.group = groupContext.requestedSettings().name();
     }
 
-    /** Completes when all files so far are on disk, or their failures are logged. Any thread. */
+    /**
+     * Returns a future that completes when all files requested so far are on disk, or their first failure is logged.
+     * May be called from any thread.
+     */
     public CompletableFuture<Void> written() {
         return written;
     }
 
     /**
      * Like {@link #written}, but also waits until the failed writes have succeeded, or are {@linkplain #giveUp given
-     * up}. Any thread.
+     * up}. May be called from any thread.
      */
     public CompletableFuture<Void> settled() {
         return written.thenCompose(tried -> nonePending);
     }
 
-    /** Whether this node holds state that it has failed to save. Any thread. */
+    /** Returns true if this node holds state that it has failed to save. May be called from any thread. */
     public boolean isPending() {
         return !pending.isEmpty();
     }
 
-    /** Hands over the copies that it has failed to save, and does not try them again. */
+    /** Removes and returns the copies that could not be saved, and stops retrying them. */
     public Set<LocalSnapshot> takePending() {
         Set<LocalSnapshot> taken = Set.copyOf(pending);
         pending.clear();
@@ -93,7 +102,7 @@ public final class StateRescue {
         return taken;
     }
 
-    /** No failed write is tried again. */
+    /** Stops retrying the failed writes, and abandons their copies. */
     public void giveUp() {
         if (!takePending().isEmpty()) {
             LOG.error("CONSORT-H423 group={} this node leaves before it could write a rescue file", group);
@@ -102,7 +111,10 @@ public final class StateRescue {
         nonePending.complete(null);
     }
 
-    /** Puts the group's rescue files into the status, and repeats that for as long as there are any. Blocks. */
+    /**
+     * Lists the group's rescue files in the status, and refreshes the list periodically for as long as there are any.
+     * Blocks for file I/O.
+     */
     public void list() {
         Pattern names = Pattern.compile(
                 "rescue-" + Pattern.quote(group) + "-\\p{XDigit}+-\\d+(\\.partial)?(\\.\\d+)?\\.backup");
@@ -129,13 +141,14 @@ public final class StateRescue {
     }
 
     /**
-     * Saves a state that this node has retained, and that the group may lack. If that fails, holds on to the state and
-     * tries again. Any thread.
+     * Saves a state that this node has retained, and that may contain entries which the group lacks. If that fails,
+     * keeps the state and retries. May be called from any thread.
      */
     public void saveRetained(LocalSnapshot copy) {
         copy.spool();
         copy.retain();
-        // The transfer executor spools first. A suspension must not overtake the file, since it takes the spools.
+        // The save need not wait for the spooling, which runs first on the same executor. It is queued at once so that
+        // a suspension, which takes the spools away, can't overtake it.
         saveAfter(CompletableFuture.completedFuture(null), copy, (file, incomplete) -> {
             groupContext.status().diverged(file, copy.head().lastIndex());
             if (!incomplete.isEmpty()) {
@@ -149,12 +162,13 @@ public final class StateRescue {
     }
 
     /**
-     * Saves the state of a failing member. A model's bug strikes all members at the same entry, and the model may have
-     * applied a part of it. Group's thread.
+     * Saves the state of a failing member. This is needed because a bug in a model makes all members fail at the same
+     * entry. The model may have applied a part of that entry. Must be called on the group's thread.
      */
     public void saveFailed(GroupState state) {
         GroupSnapshot.Head last = state.head();
-        // The models may have applied a part of the next block, and a restored group must not repeat its indexes.
+        // The last index is advanced by a whole block, because the models may have applied a part of the next block,
+        // and a restored group must not reuse its indexes.
         GroupSnapshot.Head head = new GroupSnapshot.Head(
                 last.epoch(),
                 last.lastIndex() + Block.LIMIT_ENTRIES,
@@ -172,7 +186,8 @@ public final class StateRescue {
                 (same, model, cause) ->
                         LOG.error("CONSORT-H205 group={} model '{}' can't write its state", group, model, cause));
         LOG.info("group={} is saving the state of the failed member", group);
-        // The model that has thrown may hang, for example on a lock that it holds.
+        // Each model gets its own thread, because the model that has thrown may hang, for example on a lock that it
+        // holds.
         copy.takeInParallel(state.machines(), model -> environment.executor(group, "rescue-" + model));
         later(PATIENCE_NANOS, () -> saveFinishedModels(copy));
         saveAfter(
@@ -185,7 +200,10 @@ public final class StateRescue {
                         incomplete.isEmpty() ? "" : ", except for the models " + incomplete));
     }
 
-    /** If the other models are only slow, a second file follows with all of them. */
+    /**
+     * Saves a partial file with the models that have finished writing their state. If the other models are merely slow,
+     * a second file with all models follows.
+     */
     private void saveFinishedModels(LocalSnapshot copy) {
         Report report = (file, incomplete) -> LOG.warn(
                 "CONSORT-H424 group={} a part of the failed member's state is saved in {}. It lacks the models {}, which have failed or are still writing their state",
@@ -221,7 +239,7 @@ public final class StateRescue {
         });
     }
 
-    /** If this returns false, the copy is pending. */
+    /** Makes one attempt to write the rescue file. If that fails, marks the copy as pending and returns false. */
     private boolean tryToSave(LocalSnapshot copy, Report report) {
         try {
             Map<String, Spool> models = copy.spooled();
@@ -246,7 +264,7 @@ public final class StateRescue {
         }
     }
 
-    /** The file appears atomically, and never replaces another one. */
+    /** Writes a rescue file, and returns its path. The file appears atomically, and never replaces another file. */
     private Path write(GroupSnapshot.Head head, Map<String, Spool> models, List<String> incomplete) throws IOException {
         BackupLabel label = new BackupLabel(
                 Instant.ofEpochMilli(groupContext.environment().wallClockMillis()),

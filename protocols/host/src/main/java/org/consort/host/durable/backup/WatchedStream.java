@@ -4,12 +4,15 @@ import java.io.IOException;
 import java.io.OutputStream;
 import org.consort.host.kernel.context.MemberContext;
 
-/** Gives up a backup whose reader has stopped, if its snapshot slows the group's writes down. Thread-safe. */
+/**
+ * Wraps the output stream of a backup, and aborts the backup if its reader has stalled while the open snapshot is
+ * slowing down the group's writes. Thread-safe.
+ */
 final class WatchedStream extends OutputStream {
     private static final long STALL_NANOS = 30_000_000_000L;
 
     private final OutputStream out;
-    /** Odd during a write. */
+    /** A counter that is incremented before and after each write, so it is odd during a write. */
     private long steps;
 
     private boolean hasEnded;
@@ -23,7 +26,12 @@ final class WatchedStream extends OutputStream {
         return new IOException("its reader has stopped, and this node needs the memory for writes");
     }
 
-    /** @param action runs while the writer can't return from this stream, which then throws */
+    /**
+     * Starts checking periodically whether the reader has stalled.
+     *
+     * @param action runs when the backup is aborted. The writer can't return from this stream meanwhile, and then gets
+     *     an exception
+     */
     synchronized void watch(MemberContext context, Runnable action) {
         giveUp = action;
         long before = steps;
@@ -43,7 +51,7 @@ final class WatchedStream extends OutputStream {
     }
 
     synchronized void end() {
-        // The timer must not keep the snapshot.
+        // Drops the action, so that the pending timer does not keep the snapshot in memory.
         giveUp = () -> {};
         hasEnded = true;
     }

@@ -51,23 +51,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restarts this node from its log on disk, in the same way whether or not the group is running. The steps follow each
- * other in this file:
+ * Restarts this node from its durable log, in the same way whether or not the group is running. The steps appear in
+ * this order in this file:
  *
  * <ol>
  *   <li><b>Read</b> the files. Every member begins here. If there is no log, the node joins or bootstraps the group.
- *   <li><b>Restore</b> the models from the snapshot, or take them over from the previous incarnation.
- *   <li><b>Resume</b> the protocol. It follows or campaigns among the {@link Replicas}.
- *   <li><b>Enter</b> the view, with an ordinary entry of the log.
+ *   <li><b>Restore</b> the models from the snapshot, or take their state over from the previous incarnation.
+ *   <li><b>Resume</b> the protocol. It follows a leader, or runs for election, among the {@link Replicas}.
+ *   <li><b>Enter</b> the view, through an ordinary entry of the log.
  * </ol>
  *
- * <p>A node whose log is too old <b>catches up</b> with a snapshot first. See
- * {@code docs/internals/adr/0058-fixed-voters.md}. Group's thread.
+ * <p>A node whose log is too old first <b>catches up</b> with a snapshot from another node. See
+ * {@code docs/internals/adr/0058-fixed-voters.md}. Runs on the group's thread.
  */
 public final class GroupRecovery implements MembershipListener {
     private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
 
-    /** For how many suspicion timeouts a node looks for the group on another transport than its log names. */
+    /**
+     * For how many suspicion timeouts a node searches for the group on a different transport than its log names, before
+     * it returns to the log's transport.
+     */
     private static final int REDIRECT_FACTOR = 4;
 
     private final MemberContext context;
@@ -86,23 +89,32 @@ public final class GroupRecovery implements MembershipListener {
     private volatile long readDueNanos;
     private boolean isLogUnread;
 
-    /** The last epoch in the log when it was read. The state stays in an earlier epoch if the log is unread. */
+    /**
+     * The last epoch in the log at the time it was read. The state stays in an earlier epoch if the protocol can't read
+     * the log.
+     */
     private long logEpoch;
 
-    /** Why the protocol does not run, and what its log has after the state. */
+    /**
+     * The reason why the protocol is not running (is parked), or an empty string. The next field holds the entries that
+     * its log has beyond the applied state.
+     */
     private String parked = "";
 
     private UndeliveredTail parkedTail = UndeliveredTail.NONE;
 
-    /** While the log is being replaced: the records that outlive it. */
+    /** While the log is being replaced, the protocol's records that have to be carried over to the new log. */
     private List<byte[]> kept = List.of();
 
-    /** While the log is being replaced: the last view that it has delivered. */
+    /** While the log is being replaced, the last view that the old log has delivered. */
     private Optional<View> replacedView = Optional.empty();
 
     private Optional<MemberId> snapshotSource = Optional.empty();
 
-    /** The last index that the protocol has delivered. A state that was taken over is ahead of it at first. */
+    /**
+     * The last index that the protocol has delivered during the replay. A state that was taken over from memory is
+     * initially ahead of it.
+     */
     private long replayedIndex;
 
     private String refusal = "";
@@ -138,12 +150,13 @@ public final class GroupRecovery implements MembershipListener {
     // ---- 1. read
 
     /**
-     * The first step of every member, whatever stack is configured: what counts is the stack that the group had, and
-     * the log names it.
+     * Starts reading this node's log. This is the first step of every member, whatever stack is configured, because the
+     * stack that the group last had takes precedence, and only the log records it.
      */
     public void begin() {
         readDueNanos = context.now() + TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS);
-        // After all that the previous incarnation has yet to write: snapshots, and then records.
+        // The read is queued behind everything that the previous incarnation has yet to write: first its snapshots, and
+        // then its records.
         context.executors()
                 .transfer()
                 .execute(() -> context.executors().storage().execute(this::read));
@@ -159,7 +172,8 @@ public final class GroupRecovery implements MembershipListener {
     private void restore(LogReader.Found log) {
         EpochBoundary last = log.last();
         String transport = last.stack().transport();
-        // The group may have left a transport that this node can't use. The node can find that out only with its state.
+        // Switches to the log's transport first, but only if this node can use it. Otherwise the state is restored
+        // here, because the group may have left that transport, and the node needs its state to find that out.
         if (!context.notes().takeRedirected()
                 && !transport.equals(state.mainPath().transport)
                 && redirect.isPossible(transport)
@@ -253,7 +267,7 @@ public final class GroupRecovery implements MembershipListener {
         }
     }
 
-    /** Applies the epochs that have ended, and resumes the protocol in the last epoch. */
+    /** Replays the epochs that have ended, and resumes the protocol in the last epoch. */
     private void replay(List<EpochRecords> epochs) {
         EpochRecords last = epochs.get(epochs.size() - 1);
         for (int i = 0; i < epochs.size() - 1 && !context.hasEnded(); i++) {
@@ -301,7 +315,10 @@ public final class GroupRecovery implements MembershipListener {
                 new EpochStart(state.epoch(), view, lastIndex + 1, List.of(), false, state.voters()), open);
     }
 
-    /** Resumes the protocol at the present state. If that needs a new log, the old log stays until it is stable. */
+    /**
+     * Resumes the protocol at the current state. If that needs a new log, the old log is kept until the new log is
+     * stable.
+     */
     private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
         if (hasProtocolFailed() || stack.factory() instanceof ProtocolStandIn) {
@@ -316,15 +333,17 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     /**
-     * The protocol of this node, which is not a member yet, delivers the log up to an index. Returns false if the state
-     * includes that already.
+     * Records that the protocol has delivered the log up to the given index while this node is not a member yet.
+     * Returns true if the entries have to be applied, and false if the state already includes them.
      */
     public boolean replays(long index) {
         replayedIndex = index;
         return index > state.lastIndex();
     }
 
-    /** Continues with the next epoch, if the stack was changed before this node has become a member. */
+    /**
+     * Continues with the next epoch if the replayed log contains a stack change, before this node has become a member.
+     */
     public void advance() {
         if (!state.isEpochEnding()) {
             return;
@@ -373,14 +392,17 @@ public final class GroupRecovery implements MembershipListener {
 
     // ---- 4. enter the view
 
-    /** Returns the node from which this one has to {@linkplain #beginTransfer catch up} now, if any. */
+    /**
+     * Advances the recovery; called at every tick. Returns the node from which this node has to
+     * {@linkplain #beginTransfer catch up} now, if any.
+     */
     public Optional<MemberId> tick(long nowNanos) {
         overwriteWarning.tick(nowNanos);
         Optional<MemberId> source =
                 snapshotSource.or(() -> findSource(this::isInLaterEpoch)).or(this::trustedSource);
         snapshotSource = Optional.empty();
         if (context.isServing()) {
-            // Its next incarnation reopens the log.
+            // A member that has fallen behind ends, and its next incarnation reopens the log.
             if (source.isPresent()
                     || !context.isLeaving() && replicas.accepted().anyMatch(this::hasLeftBehind)) {
                 context.finish(End.EXCLUDED, "the group has continued without this member");
@@ -410,7 +432,10 @@ public final class GroupRecovery implements MembershipListener {
                 && other.viewWithout() > state.view().number();
     }
 
-    /** Ends this incarnation if only another one can become a member. */
+    /**
+     * Ends this incarnation if the node can only become a member with a new incarnation. Returns true if the member has
+     * ended.
+     */
     private boolean renews() {
         Optional<MemberId> known = state.view()
                 .member(context.self().name())
@@ -448,8 +473,8 @@ public final class GroupRecovery implements MembershipListener {
         }
         explain(backoffNanos);
         if (state.hasProtocol()) {
-            // A leader removes the members that it has no contact with, so they must have been silent for as long as
-            // always.
+            // A leader removes the members that it has no contact with. So it waits until it has contact with all
+            // members, or they have been silent for the usual suspicion timeout.
             boolean leads = state.protocol().leader(state.view()).equals(Optional.of(context.self()));
             if (leads ? knowsAll || nowNanos - viewNanos > suspicionNanos : backoffNanos == 0) {
                 state.protocol().admit(context.introduction(), nowNanos);
@@ -474,14 +499,17 @@ public final class GroupRecovery implements MembershipListener {
         context.explain((why.equals(parked) ? "" : "this node has the group's log, but ") + why + refusal);
     }
 
-    /** Why the search for the group has failed in a way that needs an operator; empty if it has not. */
+    /**
+     * Sets the reason why the search for the group has failed in a way that needs an operator, for the status message.
+     * An empty reason clears it.
+     */
     public void refused(String why) {
         refusal = why.isEmpty() ? "" : "; " + why;
     }
 
     /**
-     * A node runs on the transport that its log names. It tries another one for a while if a node in a later epoch is
-     * there.
+     * Redirects this node to the transport on which the log continues. That is normally the transport that its own log
+     * names, but the node tries another transport for a while if a node in a later epoch uses it.
      */
     private void followTransport(long nowNanos) {
         String here = state.mainPath().transport;
@@ -496,14 +524,17 @@ public final class GroupRecovery implements MembershipListener {
             if (redirect.isPossible(there)) {
                 redirect.to(there, why);
             } else {
-                // It may not have started yet: services start in any order.
+                // The node waits, because the transport may not have started yet: services start in any order.
                 context.explain(why
                         + ", which this node does not have: configure one with that name; the node waits until then");
             }
         }
     }
 
-    /** The protocol has installed a view, and this node is not a member yet. */
+    /**
+     * Handles a view that the protocol installs while this node is not a member yet. The node becomes a member if the
+     * view contains it.
+     */
     public void installed(View view) {
         viewNanos = context.now();
         overwriteWarning.replayed(view);
@@ -539,7 +570,10 @@ public final class GroupRecovery implements MembershipListener {
                 && (hasLog() || !state.stalled().isEmpty());
     }
 
-    /** The snapshot on disk may be incomplete, or have the fault for which a model has ejected this node. */
+    /**
+     * Returns a member from which to fetch the state if this node's own state is distrusted. The snapshot on disk may
+     * be incomplete, or may contain the fault for which a model has ejected this node.
+     */
     private Optional<MemberId> trustedSource() {
         return findSource(other ->
                 context.notes().isDistrusted() && hasLog() && other.copy().isMember() && state.hasProtocol());
@@ -557,8 +591,8 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     /**
-     * Stops voting and acknowledging, because the models get another node's state. If that fails, the next incarnation
-     * reads the log again.
+     * Stops voting and acknowledging, because the models are about to receive another node's state. If that transfer
+     * fails, the next incarnation reads the log again.
      */
     public void beginTransfer() {
         kept = state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of();
@@ -569,14 +603,20 @@ public final class GroupRecovery implements MembershipListener {
         stopProtocol();
     }
 
-    /** Why the state that the models have received must not replace this node's log; empty if it may. */
+    /**
+     * Returns the reason why the state that the models have received must not replace this node's log, or empty if it
+     * may.
+     */
     public Optional<String> refusal() {
         return hasLog() && replicas.own().exists() && !replicas.isOwnLogIncluded()
                 ? Optional.of("the other node's state lacks committed entries of this node's log")
                 : Optional.empty();
     }
 
-    /** The models have another node's state, to which this record of the protocol belongs. */
+    /**
+     * Replaces this node's log with a new one, after the models have received another node's state. The argument is the
+     * protocol's record that belongs to that state.
+     */
     public void caughtUp(byte[] snapshotRecord) {
         List<byte[]> records = new ArrayList<>(List.of(snapshotRecord));
         if (replicas.own().epoch() == state.epoch()) {
@@ -607,8 +647,9 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     /**
-     * The snapshot does not always show whether it includes the entries that were not delivered here. It does include
-     * those that the group has ordered in the term of this node's last delivered entry.
+     * Saves the undelivered entries of the replaced log as overwritten entries, because the snapshot does not always
+     * show whether it includes them. It certainly includes the entries that the group has ordered in the term of this
+     * node's last delivered entry, so those need no review.
      */
     private void saveReplacedTail() {
         long index = replicas.own().index() + 1;
@@ -638,17 +679,20 @@ public final class GroupRecovery implements MembershipListener {
 
     // ---- if an operator forces the group
 
-    /** The nodes with logs that this one is in contact with. */
+    /** Returns the nodes with logs that this node is in contact with. */
     public Replicas replicas() {
         return replicas;
     }
 
-    /** What the log of this node has after its state. */
+    /** Returns the entries that this node's log has beyond the applied state. */
     public UndeliveredTail salvage() {
         return state.hasProtocol() ? state.protocol().salvage() : parkedTail;
     }
 
-    /** This node is about to begin the log of a new group. */
+    /**
+     * Stops using the current log, because this node is about to begin the log of a forced group. A log that the
+     * protocol can't read is copied aside.
+     */
     public void closeLog() {
         stopProtocol();
         if (isLogUnread) {
@@ -657,8 +701,8 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     /**
-     * The group was forced to continue with another node's log. This node neither votes nor acknowledges any more, even
-     * after a restart.
+     * Marks this node's log as abandoned, because the group was forced to continue with another node's log. This node
+     * no longer votes or acknowledges entries, even after a restart.
      */
     public void suspendLog() {
         storage.abandon();
@@ -669,43 +713,51 @@ public final class GroupRecovery implements MembershipListener {
         reader.refuseAbandoned();
     }
 
-    // ---- how far the restart has come
+    // ---- the progress of the restart
 
-    /** Whether this node has a log of a protocol that has failed. That protocol only reads it. */
+    /**
+     * Returns true if this node has a log whose protocol has failed. That protocol is then only used to read the log.
+     */
     public boolean hasProtocolFailed() {
         return hasLog()
                 && context.status().failureOf(state.stack().factory().type()).isPresent();
     }
 
     /**
-     * Whether a failed protocol has done all that this node needs of it. If it then fails to stop, its log is still
-     * readable.
+     * Returns true if a failed protocol has finished reading the log and is no longer needed. If it then throws while
+     * it stops, its log still counts as readable.
      */
     public boolean isParked() {
         return hasProtocolFailed() && !parked.isEmpty();
     }
 
-    /** Whether this node's log may have entries after its state that a failed or missing protocol can't read. */
+    /**
+     * Returns true if this node's log may have entries beyond the applied state, which a failed or missing protocol
+     * can't read.
+     */
     public boolean isLogUnread() {
         return hasLog() && isLogUnread;
     }
 
-    /** True if this node is in no group but has the log of one, so that it must not bootstrap another. */
+    /** Returns true if this node is not a member but has the group's log, so that it must not bootstrap a new group. */
     public boolean hasLog() {
         return context.phase() == Phase.RECOVERING || context.phase() == Phase.REPLACING;
     }
 
-    /** Like {@link #hasLog}, and the models have the state of that log. */
+    /**
+     * Returns true if this node {@link #hasLog has a log}, its models have the state of that log, and it is trying to
+     * enter the view.
+     */
     public boolean isSeeking() {
         return context.phase() == Phase.RECOVERING && !state.isEpochEnding();
     }
 
-    /** The log that this node has agreed to begin, if it had no log when this member started. */
+    /** Returns the log that this node has agreed to create, if it had no log when this member started. */
     public FirstLog firstLog() {
         return reader.firstLog();
     }
 
-    /** What this node has while it is not a member. */
+    /** Describes this node's copy of the state while it is not a member: its log, or else its retained state. */
     public StateCopy describe() {
         return hasLog() && replicas.own().exists() ? replicas.own() : retained.describe();
     }

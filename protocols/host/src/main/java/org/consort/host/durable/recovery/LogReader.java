@@ -25,18 +25,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads this node's log. A log that is damaged, or has an unknown format, ends the member, with the reason and what to
- * do.
+ * Reads this node's durable log when a member starts. If the log is damaged or has an unknown format, it ends the
+ * member, with the reason and advice for the operator.
  */
 final class LogReader {
 
     private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
     private static final long RETRY_NANOS = 5_000_000_000L;
 
-    /** What was read of one epoch log. */
+    /** An epoch log as it was read from disk: its files, its verified snapshot, and the records of each epoch. */
     public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, List<EpochRecords> epochs) {
 
-        /** The start of the last epoch, or the position of the snapshot if that is later. */
+        /** Returns the start of the last epoch, or the position of the snapshot if that is later. */
         EpochBoundary last() {
             return epochs.get(epochs.size() - 1).start();
         }
@@ -55,7 +55,9 @@ final class LogReader {
         this.unreadable = context.conditions().source(Kind.DISK_FAILING);
     }
 
-    /** Reads the log. Storage executor; the callback gets what was found on the group's thread. */
+    /**
+     * Reads the log. Must be called on the storage executor; the callback receives the result on the group's thread.
+     */
     void read(Consumer<Optional<Found>> then) {
         try {
             OptionalLong disk = storage.owner().check(storage.disk());
@@ -71,7 +73,8 @@ final class LogReader {
             long opener = context.notes().logOpener(context.self().incarnation(), disk.isPresent());
             disk.ifPresent(id -> context.useDisk(id, opener));
             if (found.isPresent()) {
-                // The node may have crashed right after it had written its first snapshot.
+                // Deletes a leftover first-log file, because the node may have crashed right after it had written its
+                // first snapshot.
                 LogFiles.dropFirstLog(storage.disk());
             }
             firstLog = LogFiles.readFirstLog(storage.disk());
@@ -79,7 +82,7 @@ final class LogReader {
             context.execute(() -> {
                 unreadable.set("");
                 if (retained.wasSuspended() && (context.notes().hasBackup() || found.isPresent())) {
-                    // These take precedence.
+                    // A backup or a log on disk takes precedence over the state that a suspended node has handed over.
                     retained.abandon();
                 }
                 then.accept(found);
@@ -103,7 +106,7 @@ final class LogReader {
         }
     }
 
-    /** The log that this node has agreed to begin, if {@link #read} has found no log. */
+    /** Returns the log that this node has agreed to create, if {@link #read} has found no log. */
     FirstLog firstLog() {
         return firstLog;
     }
@@ -121,7 +124,10 @@ final class LogReader {
         return new Found(files, snapshot, files.epochs(EpochBoundary.of(snapshot.read(GroupSnapshot::readHead))));
     }
 
-    /** Together with other nodes, this one could continue the old group beside the forced one. */
+    /**
+     * Ends this member because its log is abandoned. Together with other nodes, this node could otherwise continue the
+     * old group in parallel to the forced group.
+     */
     void refuseAbandoned() {
         context.finish(
                 End.FAILED,

@@ -20,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Warns of overwritten entries that may have been acknowledged. A majority held such an entry, and a majority has
- * elected a leader without it. Some other voter belongs to both, so it has forgotten the entry, which takes a restart.
- * Therefore the entries were never acknowledged unless another voter has restarted since they were written.
+ * Warns the operator if log entries were overwritten that may have been acknowledged. An acknowledged entry was held by
+ * a majority, and another majority has elected a leader without it. Some other voter belongs to both majorities, so
+ * that voter has lost the entry, which requires a restart. Therefore overwritten entries were never acknowledged unless
+ * another voter has restarted since they were written.
  *
- * <p>The condition lasts until an operator removes the marked files, also across restarts. Group's thread.
+ * <p>The warning lasts until an operator removes the marked files, even across restarts. Runs on the group's thread.
  */
 final class OverwriteWarning {
     private static final Logger LOG = LoggerFactory.getLogger(OverwriteWarning.class);
@@ -37,15 +38,20 @@ final class OverwriteWarning {
     private final Replicas replicas;
     private final Conditions.Source condition;
 
-    /** The processes of the other voters when the entries were written; empty unless a decision is pending. */
+    /**
+     * For each other voter, the ID of the process that it ran in when the overwritten entries were written. Empty
+     * unless a decision on overwritten entries is pending.
+     */
     private final Map<VoterId, String> witnesses = new HashMap<>();
 
-    /** Whether a snapshot has replaced the entries, so that this node has not seen all views since. */
+    /**
+     * True if a snapshot has replaced the entries, so that this node has not seen all views since they were written.
+     */
     private boolean hasMissedViews;
 
     private long decisionNanos;
 
-    /** Whether files wait to be marked. The condition is raised already. */
+    /** True while files still have to be marked for review. The condition is already raised then. */
     private boolean isMarkDue;
 
     private boolean isListing;
@@ -60,10 +66,10 @@ final class OverwriteWarning {
     }
 
     /**
-     * Entries that followed this view were overwritten, and are about to be saved.
+     * Records that entries which followed the given view were overwritten, and are about to be saved.
      *
-     * @param bySnapshot false if a leader's entries replace them
-     * @return whether a decision on them is pending
+     * @param bySnapshot true if a snapshot replaces the entries, and false if a leader's entries do
+     * @return true if a decision on whether the entries need a review is pending
      */
     boolean overwritten(View before, boolean bySnapshot) {
         hasMissedViews = bySnapshot || hasMissedViews && !witnesses.isEmpty();
@@ -71,12 +77,16 @@ final class OverwriteWarning {
                 .filter(member -> !member.name().equals(context.self().name()))
                 .filter(member -> state.voters().ids().contains(VoterId.of(member)))
                 .forEach(member -> witnesses.putIfAbsent(VoterId.of(member), processOf(member)));
-        // This node may hear of the voter that has restarted only after it has heard from the leader.
+        // The decision is delayed, because this node may learn of a restarted voter only after it has made contact with
+        // the leader.
         decisionNanos = context.now() + context.settings().timing().suspicionNanos();
         return !witnesses.isEmpty();
     }
 
-    /** This node replays a view that it has missed. A voter that restarted then may be gone by now. */
+    /**
+     * Checks a view that this node replays for restarted voters. A voter that restarted at that time may no longer be
+     * in the current view.
+     */
     void replayed(View view) {
         warnIfAny(restarted(view.members().stream()));
     }
@@ -108,17 +118,17 @@ final class OverwriteWarning {
         }
     }
 
-    /** Storage executor. */
+    /** Marks the pending files as needing no review. Runs on the storage executor. */
     private void dismiss() {
         try {
             storage.overwritten().dismiss(storage.disk());
         } catch (IOException e) {
-            // The log reports a failing disk. The files stay pending, which at worst causes a needless warning.
+            // The log already reports a failing disk. The files stay pending, which at worst causes a needless warning.
             LOG.debug("group={} can't rename the files of overwritten entries", context.name(), e);
         }
     }
 
-    /** The names of the witnesses among these members that run in another process now. */
+    /** Returns the names of the given members that are recorded as witnesses and now run in a different process. */
     private List<String> restarted(Stream<Member> members) {
         return members.filter(member -> !witnesses
                         .getOrDefault(VoterId.of(member), processOf(member))
@@ -135,7 +145,11 @@ final class OverwriteWarning {
                         Long.toHexString(member.id().incarnation()));
     }
 
-    /** @param suspects the voters that have restarted, or may have */
+    /**
+     * Raises the warning, and has the files marked for review, unless the list is empty.
+     *
+     * @param suspects the voters that have restarted, or may have restarted
+     */
     private void warnIfAny(List<String> suspects) {
         if (!suspects.isEmpty()) {
             witnesses.clear();
@@ -166,7 +180,7 @@ final class OverwriteWarning {
                 List<String> files = OverwrittenEntries.toReview(storage.disk());
                 context.execute(() -> listed(files));
             } catch (IOException e) {
-                // The log reports a failing disk. The condition stays as it is until another attempt succeeds.
+                // The log already reports a failing disk. The condition stays unchanged until another attempt succeeds.
                 context.execute(() -> failed(marks));
             }
         });

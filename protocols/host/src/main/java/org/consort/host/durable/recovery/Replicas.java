@@ -36,13 +36,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides with which processes the protocol of a durable group works. Besides the members, these are the nodes that
- * have restarted with their logs. Two nodes exchange {@link LogAnnouncement}s until they are in one view, and work
- * together if each accepts the other.
+ * Decides which processes the protocol of a durable group may communicate with. Besides the members, these are the
+ * nodes that have restarted with their logs. Two nodes exchange {@link LogAnnouncement}s until they are in the same
+ * view, and work together if each accepts the other.
  *
  * <p>A node refuses a log with another group ID, a log that has diverged from its own, and a second process with the
- * name of a living one. It then ignores all other frames from there. So neither side disturbs the other, and neither
- * gives anything up. Group's thread.
+ * name of a live process. It then ignores all other frames from the refused node. So neither side disturbs the other,
+ * and neither loses any data. Runs on the group's thread.
  */
 public final class Replicas {
     private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
@@ -58,7 +58,7 @@ public final class Replicas {
             "the log of %s has committed entries that are not in the history of %s: a disk was copied, has lost data, or is too old to compare";
     private static final String NAMESAKE = "two nodes are running as %s, one of them at %s: a disk was copied";
 
-    /** After this many suspicion timeouts, a missing majority or a duplicate node is taken to be permanent. */
+    /** After this many suspicion timeouts, a missing majority or a duplicate node is considered permanent. */
     private static final int PATIENCE_FACTOR = 15;
 
     /** A node that has announced its log recently. */
@@ -70,10 +70,16 @@ public final class Replicas {
         long frames;
         Refusal refusal = Refusal.NONE;
 
-        /** For how long the group has been blocked since that node came. A pause of this process counts for little. */
+        /**
+         * How long the group has been blocked since this contact appeared. It is counted in announcement intervals, so
+         * a pause of this process adds little.
+         */
         long blockedNanos;
 
-        /** Whether the group has been blocked without this voter. It then takes part whatever its size. */
+        /**
+         * True if the group has been blocked for a while without this voter. The voter is then accepted even if its
+         * heap is too small.
+         */
         boolean isNeeded;
 
         Contact(LogAnnouncement first, long nowNanos) {
@@ -81,7 +87,7 @@ public final class Replicas {
             sinceNanos = nowNanos;
         }
 
-        /** Why either side refuses the other. */
+        /** Returns the reason why this node refuses the contact, or else why the contact refuses this node. */
         Refusal conflict() {
             return refusal.exists() ? refusal : last.refusal();
         }
@@ -101,13 +107,16 @@ public final class Replicas {
     private final long suspicionNanos;
     private final Map<MemberId, Contact> contacts = new LinkedHashMap<>();
 
-    /** The connected nodes that were accepted when they last announced their logs, however long ago. */
+    /**
+     * The connected nodes whose protocol frames are accepted, because the nodes were accepted when they last announced
+     * their logs, however long ago that was.
+     */
     private final Set<MemberId> heard = new HashSet<>();
 
     /** The connected nodes whose logs begin with a change to a durable stack that this member has not seen yet. */
     private final Set<MemberId> inLaterEpoch = new HashSet<>();
 
-    /** What this node's log has. It is not updated while the models hold another node's state. */
+    /** The description of this node's log. It is not updated while the models hold another node's state. */
     private StateCopy own = StateCopy.NONE;
 
     private long termId;
@@ -116,7 +125,7 @@ public final class Replicas {
     private long majorityNanos;
     private boolean lacksMajority;
 
-    /** @param admission says which module a node lacks */
+    /** @param admission returns the reason for refusing a node that lacks a module */
     public Replicas(
             MemberContext context,
             GroupState state,
@@ -148,7 +157,7 @@ public final class Replicas {
         }
         String address = state.addressOf(sender);
         peers.keepUntil(from, address.isEmpty() ? path : state.mainPath(), address, nowNanos + 2 * suspicionNanos);
-        // Only one process can listen at an address.
+        // Removes earlier processes with the same name and address, because only one process can listen at an address.
         contacts.values()
                 .removeIf(other -> isNamesake(other.last.sender(), sender)
                         && other.last.sender().addresses().equals(sender.addresses()));
@@ -159,7 +168,8 @@ public final class Replicas {
         contact.announcedNanos = nowNanos;
         check(contact);
         if (isDuplicate(contact, nowNanos)) {
-            // Otherwise this process would cast the other one's vote as soon as some node loses sight of that.
+            // This process must stop. Otherwise it would cast the other process's vote as soon as some node loses
+            // contact with that process.
             log(contact.conflict().why());
             context.finish(End.FAILED, contact.conflict().why());
             return;
@@ -237,7 +247,7 @@ public final class Replicas {
         return isChanging ? Activity.BUSY : Activity.READY;
     }
 
-    /** What this node's log has. */
+    /** Returns the description of this node's log. */
     StateCopy own() {
         if (!isFrozen) {
             own = state.describe();
@@ -246,7 +256,10 @@ public final class Replicas {
         return own;
     }
 
-    /** The models are about to get another node's state, or the log has been replaced with it. */
+    /**
+     * Freezes the description of this node's log before the models receive another node's state, or unfreezes it when
+     * the log has been replaced with that state.
+     */
     void freeze(boolean freezes) {
         if (state.isDurable()) {
             own();
@@ -254,7 +267,7 @@ public final class Replicas {
         isFrozen = freezes;
     }
 
-    /** Whether the state in the models includes all committed entries of this node's log. */
+    /** Returns true if the state in the models includes all committed entries of this node's log. */
     boolean isOwnLogIncluded() {
         return state.view().timeline() == own.timeline()
                 && state.lastIndex() >= own.index()
@@ -276,7 +289,8 @@ public final class Replicas {
         String self = context.self().name();
         String name = other.sender().name();
         long timeline = other.copy().timeline();
-        // Of two nodes, the one that is ahead can compare their histories, and knows which models the group has.
+        // Of two nodes, only the one that is further ahead can compare their histories, and knows which models the
+        // group has.
         boolean isAhead = !isFrozen && other.copy().index() <= state.lastIndex();
         if (timeline != own().timeline()) {
             String newer = Timelines.startMillis(own.timeline()) > Timelines.startMillis(timeline) ? self : name;
@@ -298,7 +312,10 @@ public final class Replicas {
                 .orElse(Refusal.NONE);
     }
 
-    /** A member goes first, and otherwise the process that was heard first. */
+    /**
+     * Returns true if another live process with the same name takes precedence over the given process. A member takes
+     * precedence, and otherwise the process that announced itself first.
+     */
     private boolean hasLivingNamesake(Member process) {
         Stream<Member> members = state.view().members().stream()
                 .filter(member -> peers.find(member.id())
@@ -317,7 +334,10 @@ public final class Replicas {
                         .isPresent();
     }
 
-    /** Whether this process has to stop, because another one with its name is a member, or has more of the same log. */
+    /**
+     * Returns true if this process has to stop, because another process with its name is a member, or has more of the
+     * same log.
+     */
     private boolean isDuplicate(Contact contact, long nowNanos) {
         LogAnnouncement other = contact.last;
         if (own().isMember()
@@ -348,22 +368,25 @@ public final class Replicas {
                 nowNanos);
     }
 
-    /** The last announcements of the nodes that this one works with. */
+    /** Returns the latest announcements of the nodes that this node works with. */
     Stream<LogAnnouncement> accepted() {
         return contacts.values().stream().filter(Contact::isAccepted).map(contact -> contact.last);
     }
 
-    /** Empty unless this node and that one have accepted each other. */
+    /**
+     * Returns the member description of the given node, or empty unless this node and the given node have accepted each
+     * other.
+     */
     public Optional<Member> find(MemberId id) {
         return Optional.ofNullable(contacts.get(id)).filter(Contact::isAccepted).map(contact -> contact.last.sender());
     }
 
-    /** Whether a node that is not a member may have entries that this one lacks. */
+    /** Returns true if the given node, which is not a member, may have entries that this node lacks. */
     public boolean mayBeAhead(MemberId node) {
         return state.isDurable() || inLaterEpoch.contains(node);
     }
 
-    /** A node in reach that orders entries under another group ID. */
+    /** Returns the name of a reachable node that is ordering entries under a different group ID, if there is one. */
     public Optional<String> otherRunningGroup() {
         return contacts.values().stream()
                 .map(contact -> contact.last)
@@ -374,7 +397,8 @@ public final class Replicas {
     }
 
     /**
-     * What a node, which may be this one, does with a log of this group ID. Empty if it has none, or is out of reach.
+     * Returns the activity of the given node, which may be this node, for a log with the given group ID. Returns empty
+     * if the node has no such log, or is unreachable.
      */
     public Optional<Activity> activityOf(MemberId node, long timeline) {
         return node.equals(context.self())
@@ -385,8 +409,9 @@ public final class Replicas {
     }
 
     /**
-     * A frame of a node's protocol has arrived. Returns true if it counts. On a slow link, announcements wait behind
-     * large frames, and a frame that was dropped for that reason would only be sent again.
+     * Returns true if a protocol frame from the given node is accepted, and keeps the link to that node open. It does
+     * not require a recent announcement: on a slow link, announcements queue behind large frames, and a frame that was
+     * dropped for that reason would only be sent again.
      */
     public boolean hears(MemberId from, long nowNanos) {
         boolean isHeard = heard.contains(from);
@@ -396,14 +421,18 @@ public final class Replicas {
         return isHeard;
     }
 
-    /** For the hot path. */
+    /**
+     * Returns true if this node and the given node refuse to work together. It is cheap enough to be called for every
+     * frame.
+     */
     public boolean isRefused(MemberId id) {
         Contact contact = contacts.isEmpty() ? null : contacts.get(id);
         return contact != null && contact.conflict().exists();
     }
 
     private void report(long nowNanos) {
-        // A node that has moved to another address is refused until its last process is suspected.
+        // A conflict is reported only if it lasts, because a node that has moved to another address is refused until
+        // its previous process is suspected.
         String found = contacts.values().stream()
                 .filter(contact -> nowNanos - contact.sinceNanos > 2 * suspicionNanos)
                 .map(Contact::conflict)
@@ -433,7 +462,10 @@ public final class Replicas {
                 conflict);
     }
 
-    /** A stalled node hears from all nodes in reach that have a log. */
+    /**
+     * Returns true if a majority of the voters is in contact with this node, or the group is active at another node.
+     * This works because all reachable nodes with a log answer the announcements of a stalled node.
+     */
     private boolean hasMajority() {
         List<VoterId> voters = state.voters().ids();
         Stream<VoterId> others = contacts.values().stream().map(contact -> VoterId.of(contact.last.sender()));
@@ -446,7 +478,10 @@ public final class Replicas {
                         > voters.size() / 2;
     }
 
-    /** Why this node and another one refuse each other now; empty if none do. */
+    /**
+     * Returns the reason why this node and another node currently refuse to work together, or empty if there is no such
+     * conflict.
+     */
     Optional<String> conflict() {
         return contacts.values().stream()
                 .map(Contact::conflict)
@@ -455,7 +490,10 @@ public final class Replicas {
                 .findFirst();
     }
 
-    /** To be appended to the reason of a stall; empty while the group may continue by itself. */
+    /**
+     * Returns advice on forcing the group, to be appended to the reason for a stall. Returns an empty string while the
+     * group may still recover by itself.
+     */
     public String forceAdvice() {
         return lacksMajority && !otherLog.isRaised()
                 ? ". "
@@ -465,8 +503,8 @@ public final class Replicas {
     }
 
     /**
-     * Names the members of a durable group's last view that are known to be running, although they can't reach this
-     * node.
+     * Returns a message that names the members of a durable group's last view that this node can connect to, but that
+     * can't connect to this node. Returns empty if there are none.
      */
     public Optional<String> oneWayLinks() {
         List<String> names = peers.linked().stream()
@@ -480,7 +518,10 @@ public final class Replicas {
                         + " address " + state.mainPath().address);
     }
 
-    /** While this node catches up over a slow link, the announcements wait behind the entries. */
+    /**
+     * Keeps a contact alive while any frames arrive from it. While this node catches up over a slow link, the contact's
+     * announcements queue behind the entries.
+     */
     private void keepWhileSending(MemberId id, Contact contact, long nowNanos) {
         long frames = peers.find(id).map(PeerSummary::receivedFrames).orElse(contact.frames);
         if (frames != contact.frames && nowNanos - contact.announcedNanos < PATIENCE_FACTOR * suspicionNanos) {

@@ -9,8 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the next incarnation of this node look for the group on another transport, once that is open. A member, or this
- * node's log, has said that the group runs there. Group's thread.
+ * Moves a joining node to another transport, because a member or this node's log has reported that the group runs
+ * there. It opens that transport and ends the current incarnation, so that the next incarnation searches for the group
+ * on it. Runs on the group's thread.
  */
 public final class TransportRedirect {
 
@@ -21,27 +22,27 @@ public final class TransportRedirect {
     private final BooleanSupplier hasSponsor;
     private boolean opening;
 
-    /** @param hasSponsor whether a member has accepted this node by now */
+    /** @param hasSponsor returns true if a member has accepted this node in the meantime */
     public TransportRedirect(MemberContext context, GroupState state, BooleanSupplier hasSponsor) {
         this.context = context;
         this.state = state;
         this.hasSponsor = hasSponsor;
     }
 
-    /** Whether this node has such a transport. */
+    /** Returns true if this node has a transport with the given name, and that transport is currently installed. */
     public boolean isPossible(String transport) {
         return context.modules().hasTransport(transport) && !context.modules().isTransportAway(transport);
     }
 
-    /** Whether this node requires TLS, and has no open transport of this name with TLS. */
+    /** Returns true if this node requires TLS, and has no open transport with the given name that uses TLS. */
     boolean lacksRequiredTls(String transport) {
         Transport open = context.modules().openTransports().get(transport);
         return context.security().requiresTls() && (open == null || !open.verifiesNames());
     }
 
     /**
-     * Redirects this node, unless it is a member by then. Opening a transport binds a port, so that is done on a worker
-     * thread.
+     * Redirects this node to the given transport, unless the node has been accepted by then. Opening a transport binds
+     * a port, so that is done on a worker thread.
      */
     public void to(String transport, String why) {
         if (!opening) {
@@ -50,7 +51,7 @@ public final class TransportRedirect {
         }
     }
 
-    /** Worker thread. */
+    /** Opens the transport, and reports the result to the group's thread. Runs on a worker thread. */
     private void open(String transport, String why) {
         try {
             context.modules().transport(transport);

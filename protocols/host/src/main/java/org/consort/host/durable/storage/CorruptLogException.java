@@ -3,22 +3,27 @@ package org.consort.host.durable.storage;
 import java.io.IOException;
 import org.consort.host.base.runtime.Disk;
 
-/** Stable data on disk is missing or has changed, so this node must not continue from it. */
+/**
+ * Thrown if data that was stable on disk is missing or has changed, so that this node must not continue from its log.
+ */
 public final class CorruptLogException extends IOException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Says what is wrong, and what to do. */
+    /** Creates an exception with a message that already describes the problem and what to do about it. */
     CorruptLogException(String message) {
         super(message);
     }
 
-    /** Says which file, where in it, what is wrong, and what to do. */
+    /**
+     * Creates an exception whose message names the damaged file and the offset, describes the problem, and advises the
+     * operator.
+     */
     CorruptLogException(Disk disk, String file, long offset, String what) {
         this(disk, file + " is damaged at byte " + offset + ": " + what);
     }
 
-    /** Says what is wrong, and what to do. */
+    /** Creates an exception whose message describes the problem, and advises the operator. */
     public CorruptLogException(Disk disk, String what) {
         super(disk.where() + ": " + what
                 + ". This node does not continue from this log, because it may have acknowledged the lost"

@@ -8,7 +8,7 @@ import org.consort.View;
 import org.consort.host.base.wire.Entries;
 import org.consort.spi.protocol.Block;
 
-/** Describes entries of the log for an operator, each in a line that begins with its index. */
+/** Formats log entries for an operator, each as one line that begins with the entry's index. */
 public final class EntryFormatter {
     private final Map<Integer, String> targets =
             new HashMap<>(Map.of(Entries.MESSAGE_TARGET, "listeners", Entries.ONCE_TARGET, "listeners"));
@@ -22,7 +22,10 @@ public final class EntryFormatter {
         view.members().forEach(member -> senders.put(member.ordinal(), member.name()));
     }
 
-    /** Hands out the line and the borrowed payload of each entry of an atomic block. */
+    /**
+     * Passes the formatted line and the payload of each entry of an atomic block to the consumer. The payload is only
+     * borrowed for the call.
+     */
     public void format(Block block, long firstIndex, BiConsumer<String, ByteBuffer> to) {
         ByteBuffer bytes = block.slab().bytes();
         String fault = Entries.fault(bytes, block.offset(), block.length(), block.entries());

@@ -12,9 +12,9 @@ import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
 
 /**
- * The position at which the records of one protocol instance begin. For the first instance of a log, the snapshot gives
- * this position. Each later instance is preceded by two records: an empty record, which no protocol may store, and the
- * boundary.
+ * The position in a durable log at which the records of one epoch's protocol instance begin. For the first instance of
+ * a log, the snapshot gives this position. The records of each later instance are preceded by two records: an empty
+ * marker record, which no protocol may store itself, and the encoded boundary.
  *
  * @param lastIndex the last entry of the group's log before the instance's records
  */
@@ -24,14 +24,14 @@ public record EpochBoundary(long epoch, long lastIndex, ProtocolStack stack, Vie
         return new EpochBoundary(snapshot.epoch(), snapshot.lastIndex(), snapshot.stack(), snapshot.view());
     }
 
-    /** The position that the state has reached. */
+    /** Returns a boundary at the position that the given state has reached. */
     public static EpochBoundary of(GroupState state) {
         return new EpochBoundary(state.epoch(), state.lastIndex(), state.namedStack(), state.view());
     }
 
     /**
-     * Whether the records of this epoch can be appended to the log of the previous epoch. A forced change has a new
-     * timeline, because its state does not follow from that log.
+     * Returns true if the records of this epoch can be appended to the log of the given previous epoch. That is not so
+     * after a forced change, which has a new timeline because its state does not follow from that log.
      */
     boolean continues(EpochBoundary previous) {
         return epoch == previous.epoch + 1
@@ -39,7 +39,7 @@ public record EpochBoundary(long epoch, long lastIndex, ProtocolStack stack, Vie
                 && stack.protocol().equals(previous.stack.protocol());
     }
 
-    /** The error for a log whose previous epoch does not deliver the entries up to this boundary. */
+    /** Returns the exception for a log whose previous epoch does not deliver all entries up to this boundary. */
     public MalformedException notReached(long deliveredIndex) {
         return new MalformedException(
                 "epoch " + (epoch - 1) + " ends at index " + lastIndex + ", but its records end at " + deliveredIndex);

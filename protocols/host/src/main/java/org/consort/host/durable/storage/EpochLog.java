@@ -13,13 +13,14 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The log on disk of consecutive epochs that have the same protocol. Records go to the storage executor in batches, one
- * at a time, so that everything that waits in the meantime needs only one fsync. Nothing is reported as stable before
- * the first snapshot is stable. Group's thread.
+ * Writes the durable log of consecutive epochs that have the same protocol. Records are passed to the storage executor
+ * in batches, one batch at a time, so that all records that accumulate in the meantime share one fsync. Each snapshot
+ * begins a new generation of records. No record is reported as stable before the log's first snapshot is stable. Runs
+ * on the group's thread.
  */
 public final class EpochLog {
 
-    /** A write that takes longer counts as a failure of the disk. */
+    /** The time after which an unfinished write counts as a failure of the disk. */
     public static final int OVERDUE_SECONDS = 5;
 
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -31,10 +32,10 @@ public final class EpochLog {
         /** Runs a task on the group's thread, unless the member has ended. */
         void onGroupThread(Runnable task);
 
-        /** Everything up to the sync with this number is stable. */
+        /** Called when all records up to the sync with the given token are stable. */
         void stored(EpochLog epochLog, long token);
 
-        /** The disk fails; or it works again, if the reason is empty. */
+        /** Called when the disk begins to fail, or, with an empty reason, when it works again. */
         void diskFails(EpochLog epochLog, String why);
     }
 
@@ -45,7 +46,7 @@ public final class EpochLog {
     private final Deque<RecordBatch> waiting = new ArrayDeque<>();
     private RecordBatch open;
 
-    /** A batch that is on disk. The next one reuses its buffer. */
+    /** A batch that is already on disk, and whose buffer the next batch reuses. */
     private @Nullable RecordBatch spare;
 
     private long number;
@@ -59,22 +60,27 @@ public final class EpochLog {
     private long retryNanos = Long.MAX_VALUE;
     private boolean isWriting;
 
-    /** For how long the present attempt has been open. A pause of this process counts for little. */
+    /**
+     * How long the current write attempt has been running. The increment per tick is capped, so a pause of this process
+     * adds little.
+     */
     private long writingNanos;
 
     private long tickNanos;
 
-    /** Whether the last attempt has succeeded. Storage executor. */
+    /** True if the last write attempt has succeeded. Used only on the storage executor. */
     private boolean isIntact = true;
 
-    /** Whether records were stored since the last sync. */
+    /** True if records were stored since the last sync. */
     private boolean isDirty;
 
     private boolean begun;
-    /** Files were lost while records of this generation were written; -1 if none ever were. */
+    /**
+     * The generation that was being written when files of this log were last found to be lost, or -1 if none ever were.
+     */
     private long lostGeneration = -1;
 
-    /** The last sync that was requested before the first snapshot was stable. */
+    /** The token of the last sync that was requested before the first snapshot was stable. */
     private long backlog;
 
     private long snapshotGeneration = -1;
@@ -86,19 +92,25 @@ public final class EpochLog {
     private String writeError = "";
 
     /**
-     * Why records don't count: a file was lost, or the first snapshot has failed. Empty again when a later snapshot is
-     * stable.
+     * The reason why no record can be reported as stable: a file was lost, or the first snapshot has failed. It is
+     * cleared when a later snapshot is stable.
      */
     private String snapshotError = "";
 
-    /** A step that has to succeed before a batch is written. A failure counts as one of the disk. Storage executor. */
+    /**
+     * A step that has to succeed before each batch is written. It runs on the storage executor, and its failure counts
+     * as a failure of the disk.
+     */
     public interface Preparation {
 
         /** @param isNew whether the epoch log has no stable snapshot yet */
         void run(boolean isNew) throws IOException;
     }
 
-    /** The directory, the executor that writes to it, and the highest number that an epoch log has had. */
+    /**
+     * The resources that all epoch logs of a group share: the directory, the executor that writes to it, and the
+     * highest number that an epoch log has had.
+     */
     public record LogFolder(
             Disk disk, TaskExecutor executor, long segmentBytes, Preparation preparation, AtomicLong lastEpochLog) {}
 
@@ -111,7 +123,7 @@ public final class EpochLog {
         this.writer = new SegmentWriter(folder.disk(), folder.segmentBytes(), folder.lastEpochLog());
     }
 
-    /** Its number; 0 before its first batch is on disk. */
+    /** Returns the number of this epoch log, or 0 before its first batch is on disk. */
     public long number() {
         return number;
     }
@@ -120,7 +132,7 @@ public final class EpochLog {
         return generation;
     }
 
-    /** Continues after the records that were read from its files. */
+    /** Continues an existing log, after the records that were read from its files. */
     public void resumeAfter(EpochLogFiles files) {
         number = files.epochLog();
         bytes = files.bytes();
@@ -129,22 +141,25 @@ public final class EpochLog {
         executor.execute(() -> writer.resumeAfter(files));
     }
 
-    /** Bytes stored since the last generation began. */
+    /** Returns the number of bytes that were stored since the current generation began. */
     public long bytes() {
         return bytes;
     }
 
-    /** Bytes that are not stable yet. */
+    /** Returns the number of bytes that are not stable yet. */
     public long waitingBytes() {
         return waitingBytes + open.length();
     }
 
-    /** Why the disk fails; empty if it does not. */
+    /** Returns the reason why the disk is failing, or an empty string if it works. */
     public String error() {
         return writeError.isEmpty() ? snapshotError : writeError;
     }
 
-    /** The snapshot of this generation is stable. From the first one on, all stable records count. */
+    /**
+     * Called when the snapshot of the given generation is stable. From the first snapshot on, records that are on disk
+     * are reported as stable.
+     */
     public void onSnapshotStable(long snapshotsGeneration) {
         snapshotGeneration = snapshotsGeneration;
         if (snapshotsGeneration > lostGeneration) {
@@ -156,8 +171,8 @@ public final class EpochLog {
     }
 
     /**
-     * A snapshot could not be saved. The disk counts as failing if the log has no earlier one, because it then confirms
-     * nothing.
+     * Called when a snapshot could not be saved. The disk counts as failing if the log has no earlier snapshot, because
+     * the log can't report any record as stable then.
      */
     void snapshotFailed(Throwable e) {
         if (!begun) {
@@ -169,12 +184,14 @@ public final class EpochLog {
         return begun;
     }
 
-    /** Whether the first snapshot is stable, and so are the records that were stored while it was written. */
+    /**
+     * Returns true if the first snapshot is stable, and so are the records that were stored while it was being written.
+     */
     boolean isWritten() {
         return begun && stable >= backlog;
     }
 
-    /** From here on records belong to the next generation. */
+    /** Starts the next generation, to which all later records belong. */
     public void roll() {
         if (!open.isEmpty()) {
             seal();
@@ -192,7 +209,7 @@ public final class EpochLog {
         append(record);
     }
 
-    /** From here on records belong to another epoch. */
+    /** Appends an epoch boundary. All later records belong to the new epoch. */
     void beginEpoch(EpochBoundary boundary) {
         append(new Frame());
         append(boundary.toRecord());
@@ -212,7 +229,9 @@ public final class EpochLog {
         return requested;
     }
 
-    /** The last number up to which all is on disk, whether or not it counts yet. */
+    /**
+     * Returns the token of the last sync whose records are all on disk, even if they can't be reported as stable yet.
+     */
     public long onDisk() {
         return stable;
     }
@@ -223,7 +242,8 @@ public final class EpochLog {
         if (isWriting && writeError.isEmpty() && writingNanos > TimeUnit.SECONDS.toNanos(OVERDUE_SECONDS)) {
             setErrors("a write has not completed within " + OVERDUE_SECONDS + " s", snapshotError);
         }
-        // An attempt may take longer than the interval. If two succeeded, the second would count for the next batch.
+        // A retry is scheduled only after the previous attempt has ended, which may take longer than the retry
+        // interval. If two attempts succeeded, the second would be counted for the next batch.
         if (!writeError.isEmpty() && !isWriting && retryNanos == Long.MAX_VALUE) {
             retryNanos = nowNanos + RETRY_NANOS;
         } else if (nowNanos >= retryNanos && inFlight >= 0) {
@@ -231,7 +251,8 @@ public final class EpochLog {
         }
         if (begun && nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + CHECK_NANOS;
-            // A busy log checks before its next write, so that checks don't pile up behind a disk that hangs.
+            // A busy log checks its files before its next write instead, so that checks don't pile up behind a disk
+            // that hangs.
             isCheckDue = inFlight >= 0;
             if (!isCheckDue) {
                 long snapshot = snapshotGeneration;
@@ -240,7 +261,7 @@ public final class EpochLog {
         }
     }
 
-    /** Storage executor. */
+    /** Checks that the log's files still exist. Runs on the storage executor. */
     private void checkFiles(long snapshot) {
         try {
             writer.check(snapshot);
@@ -249,7 +270,10 @@ public final class EpochLog {
         }
     }
 
-    /** Writes nothing more, except for the records whose sync waits for the present write. */
+    /**
+     * Closes the log. Nothing more is written, except for records whose sync was already requested and only waits for
+     * the current write.
+     */
     public void close() {
         if (!closed && isWriting && waiting.size() == 1 && !isDirty && !open.isEmpty()) {
             RecordBatch last = open;
@@ -261,7 +285,7 @@ public final class EpochLog {
                         writer.write(last);
                     }
                 } catch (IOException e) {
-                    // Nobody has been told that they are stable.
+                    // Ignoring the failure is safe, because these records were never reported as stable.
                 }
             });
         }
@@ -280,7 +304,8 @@ public final class EpochLog {
         if (inFlight >= 0 || closed) {
             return;
         }
-        // Only the last batch completes a sync. If every write added one, a busy log would never get there.
+        // The open batch is sealed only if no other batch is waiting. Only the last batch completes a sync, so if every
+        // write sealed another batch, a busy log would never complete one.
         if (waiting.isEmpty() && !open.isEmpty()) {
             seal();
         }
@@ -295,7 +320,8 @@ public final class EpochLog {
 
     private void write(RecordBatch batch) {
         boolean isNew = !begun;
-        // An operator may have made room on a full disk by deleting the log.
+        // The files are also checked before a retry, because an operator may have made room on a full disk by deleting
+        // the log.
         boolean checks = begun && (isCheckDue || !writeError.isEmpty());
         long snapshot = snapshotGeneration;
         isCheckDue = false;
@@ -312,7 +338,8 @@ public final class EpochLog {
                 writer.write(batch);
                 isIntact = true;
             } catch (IOException | RuntimeException | Error e) {
-                // A write needs direct memory, so it can fail with an OutOfMemoryError while the heap has room.
+                // Errors are caught too: a write needs direct memory, so it can fail with an OutOfMemoryError while the
+                // heap has room.
                 owner.onGroupThread(() -> notWritten(e));
                 return;
             }
@@ -329,7 +356,7 @@ public final class EpochLog {
         setErrors(describe(e), snapshotError);
     }
 
-    /** Nothing counts until there is another snapshot. */
+    /** Handles the loss of a log file. No record is reported as stable until another snapshot has been written. */
     private void lost(Throwable e) {
         begun = false;
         lostGeneration = generation;
@@ -361,7 +388,7 @@ public final class EpochLog {
         }
     }
 
-    /** Notifies the owner if the disk begins to fail, or works again. */
+    /** Sets both errors, and notifies the owner if the disk has begun to fail, or works again. */
     private void setErrors(String newWriteError, String newSnapshotError) {
         if (closed) {
             return;

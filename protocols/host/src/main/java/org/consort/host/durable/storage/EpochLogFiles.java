@@ -6,7 +6,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import org.consort.spi.ByteReader;
 
-/** An epoch log as read from disk: the snapshot to start with, and the records after it. */
+/**
+ * The content of an epoch log as it was read from disk: the snapshot to start from, and the batches of records after
+ * it.
+ */
 public final class EpochLogFiles {
 
     /** A valid batch and the segment that it is in. */
@@ -23,17 +26,20 @@ public final class EpochLogFiles {
         this.snapshot = snapshot;
     }
 
-    /** Its number. */
+    /** Returns the number of the epoch log. */
     public long epochLog() {
         return snapshot.epochLog();
     }
 
-    /** The last generation that was started, even if its snapshot was not completed: a number is never used again. */
+    /**
+     * Returns the last generation that was started, even if its snapshot was not completed. A generation number is
+     * never reused.
+     */
     public long lastGeneration() {
         return lastGeneration;
     }
 
-    /** The file of the snapshot. */
+    /** Returns the name of the snapshot's file. */
     public String snapshotFile() {
         return snapshot.text();
     }
@@ -42,7 +48,7 @@ public final class EpochLogFiles {
         return snapshot.generation();
     }
 
-    /** About how many bytes of records there are. */
+    /** Returns the approximate total size of the records, in bytes. */
     public long bytes() {
         long sum = 0;
         for (Kept kept : batches) {
@@ -88,8 +94,8 @@ public final class EpochLogFiles {
     }
 
     /**
-     * Whether no batch is missing between what was read and this segment: one that has no valid batch also says where
-     * it begins.
+     * Returns true if no batch is missing between the batches read so far and the given segment. Even a segment without
+     * a valid batch has the number of its first batch in its header.
      */
     boolean isFollowedBy(SegmentReader segment) {
         return next.isEmpty() || segment.first() <= next.getAsLong();

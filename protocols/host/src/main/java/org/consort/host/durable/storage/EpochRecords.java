@@ -10,7 +10,7 @@ public final class EpochRecords {
 
     /** Receives records. */
     public interface RecordConsumer {
-        /** One record, borrowed. */
+        /** Receives one record. The slab is only borrowed for the call. */
         void record(Slab slab, int offset, int length);
     }
 
@@ -31,8 +31,9 @@ public final class EpochRecords {
         records.add(new Stored(segment, range));
     }
 
-    /** Hands out all records, oldest first. */
-    @SuppressWarnings("ReferenceEquality") // The records of one segment share one slab.
+    /** Passes all records to the consumer, oldest first. */
+    // Buffers are compared by identity, so that the records of one segment share one slab.
+    @SuppressWarnings("ReferenceEquality")
     public void replay(RecordConsumer to) {
         ByteBuffer segment = ByteBuffer.allocate(0);
         Slab slab = Slab.of(segment);

@@ -6,21 +6,23 @@ import java.util.Arrays;
 import org.consort.host.base.wire.UnknownFormatException;
 
 /**
- * The text with which a file begins. Its digit is the version of the format; the rest is the same in all versions.
+ * The magic text with which a kind of file begins. Its digit is the version of the format; the rest is the same in all
+ * versions.
  *
- * @param magic ASCII, with one digit
+ * @param magic ASCII text that contains one digit
  */
 public record FileFormat(String magic) {
 
-    /** The first bytes of such a file. */
+    /** Returns the bytes with which a file of this format begins. */
     public byte[] bytes() {
         return magic.getBytes(US_ASCII);
     }
 
     /**
-     * Whether a file that begins with these bytes has this format. False if it is of another kind, torn or damaged.
+     * Returns true if a file that begins with the given bytes has this format, and false if it is of another kind, torn
+     * or damaged.
      *
-     * @throws UnknownFormatException if it has another version of the format
+     * @throws UnknownFormatException if the file has another version of this format
      */
     public boolean matches(String file, byte[] start) throws UnknownFormatException {
         String found = new String(Arrays.copyOf(start, magic.length()), US_ASCII);

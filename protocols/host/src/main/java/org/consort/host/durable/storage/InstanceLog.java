@@ -7,14 +7,20 @@ import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.DurableProtocol;
 
-/** The access of one protocol instance to an {@link EpochLog}, which it may share with other epochs. Group's thread. */
+/**
+ * The handle through which one protocol instance writes to an {@link EpochLog}, which it may share with the instances
+ * of other epochs. Runs on the group's thread.
+ */
 public final class InstanceLog implements RecordLog {
 
     private final EpochLog epochLog;
     private final DurableProtocol protocol;
     private final LongSupplier clock;
 
-    /** Present if the instance appends to the log of the previous epoch. */
+    /**
+     * The boundary at which the instance's epoch begins. It is present only if the instance appends to the log of the
+     * previous epoch.
+     */
     private final Optional<EpochBoundary> boundary;
 
     /** The token of the sync that makes the boundary stable; 0 if the boundary is stable, or there is none. */
@@ -37,15 +43,15 @@ public final class InstanceLog implements RecordLog {
         return protocol;
     }
 
-    /** Whether a restart would find the instance's epoch. */
+    /** Returns true if the start of the instance's epoch is on disk, so that a restart would find that epoch. */
     boolean hasBegun() {
         return epochLog.hasBegun() && boundaryToken == 0;
     }
 
     /**
-     * A later epoch begins in the same log. This instance still answers the members that have not ended its epoch, but
-     * its records are dropped. That is safe because its next sync makes the boundary stable, and a restarted node never
-     * takes part in an epoch before the last boundary.
+     * Drops this instance's further records, because a later epoch begins in the same log. The instance still answers
+     * the members that have not ended its epoch. Dropping its records is safe because its next sync makes the boundary
+     * stable, and a restarted node never takes part in an epoch before the last boundary.
      */
     void supersede() {
         isSuperseded = true;
@@ -81,7 +87,10 @@ public final class InstanceLog implements RecordLog {
         return epochLog.sync();
     }
 
-    /** Syncs from before the boundary say nothing about this instance's records. */
+    /**
+     * Notifies the protocol that a sync is complete. Syncs from before the boundary are ignored, because they don't
+     * cover this instance's records.
+     */
     void stored(long token) {
         if (token >= boundaryToken) {
             boundaryToken = 0;

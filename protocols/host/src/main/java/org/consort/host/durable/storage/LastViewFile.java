@@ -17,18 +17,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last view of this node's member, on disk. Each change is appended to a file as {@code length 4 | crc 4 |
- * }{@link LastView}, and the last one counts. It is written twice: if one copy is damaged, the other one counts; if
- * both are invalid, the change was never stable. Each incarnation begins another file, and so does a file that has
- * grown too long. Storage executor.
+ * Stores the last view of this node's member on disk. Each change is appended to a file as {@code length 4 | crc 4 |
+ * }{@link LastView}, and the last record is the valid one. Each record is written twice: if one copy is damaged, the
+ * other copy is used; if both are invalid, the change was never stable. A new file is begun by each incarnation, and
+ * when a file has grown too long. Runs on the storage executor.
  */
 public final class LastViewFile {
 
     private static final Logger LOG = LoggerFactory.getLogger(LastViewFile.class);
     private static final String PREFIX = "view-";
     /**
-     * An empty file, which needs no space. It exists while the last view would keep this node from bootstrapping the
-     * group, and so shows that a view is missing.
+     * The name of an empty marker file, which needs no disk space. It exists while the last view would keep this node
+     * from bootstrapping the group, so a marker without a view shows that the view was lost.
      */
     private static final String MARK = "has-view";
 
@@ -41,15 +41,15 @@ public final class LastViewFile {
     private boolean written;
     private Optional<Boolean> isMarked = Optional.empty();
 
-    /** Nothing is written yet. */
+    /** Creates a writer for the given disk. No file is created until the first write. */
     public LastViewFile(Disk disk) {
         this.disk = disk;
     }
 
     /**
-     * The last view that an earlier incarnation or process has written here.
+     * Reads the last view that an earlier incarnation or process has written to the disk, if any.
      *
-     * @throws IOException if there was one that can't be read any more, or that could not be written
+     * @throws IOException if there was a last view, but it can no longer be read or could not be written
      */
     public static Optional<LastView> read(Disk disk) throws IOException {
         List<String> files = names(disk);
@@ -71,8 +71,8 @@ public final class LastViewFile {
     }
 
     /**
-     * Whether the first record was written to its end, both times. If the power failed before that, nobody has relied
-     * on it.
+     * Returns true if both copies of the first record were completely written. If the power failed before that, nothing
+     * has relied on the record.
      */
     private static boolean isWhole(byte[] content) {
         ByteBuffer from = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
@@ -88,14 +88,14 @@ public final class LastViewFile {
             if (next.isPresent()) {
                 last = next;
             } else {
-                // Something is damaged here. The second copy is further on.
+                // The record at this position is damaged. Skips one byte at a time to find its second copy.
                 from.get();
             }
         }
         return last;
     }
 
-    /** Reads the record that begins here, if it is valid. */
+    /** Reads the record at the buffer's position, or returns empty if it is not valid. */
     private static Optional<LastView> next(ByteBuffer from) {
         int at = from.position();
         int size = from.getInt(at);
@@ -126,13 +126,17 @@ public final class LastViewFile {
         return (int) crc.getValue();
     }
 
-    /** Writes another last view. It is stable when this returns. After an exception, {@link #discard} has to follow. */
+    /**
+     * Writes a new last view, which is stable when this method returns. After an exception, the caller has to call
+     * {@link #discard}.
+     */
     public void write(LastView last) throws IOException {
         boolean hasOthers = !last.others().isEmpty();
         try {
             append(last);
         } catch (IOException e) {
-            // The earlier views are out of date. On a full disk, the mark and this view take their space.
+            // The earlier views are outdated and can be deleted. On a full disk, that frees the space for the marker
+            // and this view.
             mark(hasOthers);
             discard();
             mark(hasOthers);
@@ -141,7 +145,10 @@ public final class LastViewFile {
         mark(hasOthers);
     }
 
-    /** A failure is no reason to discard a view. The next call tries again. */
+    /**
+     * Creates or deletes the marker file. A failure is only logged, because it is no reason to discard a view; the next
+     * call tries again.
+     */
     private void mark(boolean wanted) {
         if (isMarked.equals(Optional.of(wanted))) {
             return;
@@ -199,19 +206,22 @@ public final class LastViewFile {
         }
     }
 
-    /** Whether something was written here, so that what is on disk is about the present incarnation. */
+    /**
+     * Returns true if this object has written to the disk, so that the view on disk refers to the current incarnation.
+     */
     public boolean hasWritten() {
         return written;
     }
 
-    /** Deletes everything, as if this node had never been in the group. */
+    /** Deletes the views and the marker, as if this node had never been in the group. */
     public void delete() throws IOException {
         mark(false);
         discard();
     }
 
     /**
-     * Deletes the views that were written, so that nobody relies on them. {@link #read} reports that they are missing.
+     * Deletes the views that were written, so that nothing relies on them. The marker stays, so {@link #read} reports
+     * that the last view is missing.
      */
     public void discard() throws IOException {
         close();
@@ -224,7 +234,7 @@ public final class LastViewFile {
         }
     }
 
-    /** Closes the file, which stays. */
+    /** Closes the file without deleting it. */
     public void close() throws IOException {
         Disk.Appender last = file;
         file = null;

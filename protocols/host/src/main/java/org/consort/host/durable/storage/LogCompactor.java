@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an epoch log short. From time to time it takes a snapshot of the group's state and has the instance store a
- * checkpoint. When both are on disk, older records are deleted. An epoch log counts only from its first snapshot on.
- * Group's thread.
+ * Compacts an epoch log so that it stays short. From time to time, it takes a snapshot of the group's state and makes
+ * the protocol instance store a checkpoint. When both are on disk, the older records are deleted. It also takes the
+ * first snapshot of a new epoch log, without which that log is not valid. Runs on the group's thread.
  */
 final class LogCompactor {
 
@@ -23,7 +23,7 @@ final class LogCompactor {
     private enum Step {
         /** No compaction is in progress. */
         IDLE,
-        /** The instance's records are being written to disk. */
+        /** The protocol instance's records, including its checkpoint, are being written to disk. */
         STORING,
         /** The snapshot is being written. */
         WRITING
@@ -59,9 +59,12 @@ final class LogCompactor {
         reserveSpace(0);
     }
 
-    /** Lets the log grow as long as the last snapshot, so that snapshots cost in proportion to the writes. */
+    /**
+     * Returns the log size at which a compaction is due. The log may grow as large as the last snapshot, so that the
+     * cost of snapshots is proportional to the amount of writes.
+     */
     private long limitBytes() {
-        // A restart holds the whole log in memory, beside the state.
+        // The size is capped, because a restart holds the whole log in memory in addition to the state.
         long affordable =
                 Math.min(snapshotBytes, MemoryShare.LOG.of(context.memory().bytes()));
         return Math.max(context.settings().bounds().storageLog().bytes(context.memory()), affordable);
@@ -69,7 +72,7 @@ final class LogCompactor {
 
     void reserveSpace(long lastSnapshotBytes) {
         snapshotBytes = lastSnapshotBytes;
-        // Nothing is deleted until the log has reached its limit and another snapshot is on disk.
+        // Reserves space for a full log and one more snapshot, because nothing is deleted before both are on disk.
         context.environment().dataDirectory().reserve(context.name(), limitBytes() + snapshotBytes);
     }
 
@@ -77,12 +80,16 @@ final class LogCompactor {
         return epochLog;
     }
 
-    /** After every burst, when the instance of the current epoch has delivered all that it could. */
+    /**
+     * Starts or advances a compaction. Called after every burst, when the instance of the current epoch has delivered
+     * all that it could.
+     */
     void burstEnd(GroupSnapshot.Source state, DurableProtocol protocol, long nowNanos) {
         if (closed) {
             return;
         }
-        // A model that is being updated has no state to save now, but will have one soon.
+        // The snapshot is postponed while a model is being updated, because that model can't save its state now, but
+        // will be able to soon.
         if (step == Step.IDLE
                 && isDue(state)
                 && nowNanos >= notBeforeNanos
@@ -93,7 +100,10 @@ final class LogCompactor {
         }
     }
 
-    /** Another snapshot at the same index would not make the log shorter. */
+    /**
+     * Returns true if a snapshot should be taken. A long log alone is not enough, because another snapshot at the same
+     * index would not make it shorter.
+     */
     private boolean isDue(GroupSnapshot.Source state) {
         boolean isLong = epochLog.bytes() > limitBytes();
         boolean further = state.lastIndex() > takenIndex;
@@ -101,7 +111,8 @@ final class LogCompactor {
     }
 
     /**
-     * Whether the writes outrun the snapshot in progress. A restart would have to read them, and the log before them.
+     * Returns true if the log has grown too long while the current snapshot is being written. A restart would have to
+     * read these new records in addition to the log before them.
      */
     boolean isOutrun() {
         return step != Step.IDLE
@@ -112,22 +123,25 @@ final class LogCompactor {
                                 MemoryShare.LOG.of(context.memory().bytes()));
     }
 
-    /** Whether the snapshot in progress may keep so much overwritten state that the memory for it is used up. */
+    /**
+     * Returns true if a snapshot is in progress, and the memory for the old state that open snapshots retain is used
+     * up.
+     */
     boolean isOutOfMemory() {
         return step != Step.IDLE && context.memory().areSnapshotsFull();
     }
 
-    /** For how long the snapshot in progress has been written; 0 if there is none. */
+    /** Returns how long the current snapshot has been in progress, or 0 if there is none. */
     long runningNanos() {
         return step == Step.IDLE ? 0 : context.now() - takenNanos;
     }
 
-    /** How long the last snapshot took; 0 before the first snapshot is on disk. */
+    /** Returns how long the last snapshot took, or 0 before the first snapshot is on disk. */
     long lastDurationNanos() {
         return lastDurationNanos;
     }
 
-    /** Takes a snapshot soon, however short the log is. */
+    /** Requests a snapshot soon, regardless of the log's length. */
     void request() {
         isRequested = true;
     }
@@ -157,14 +171,17 @@ final class LogCompactor {
             try {
                 publish(file, file.write(taken::writeTo));
             } catch (IOException | RuntimeException | Error e) {
-                // Perhaps writing never began, and nothing has released the snapshot.
+                // Releases the snapshot, in case the failure occurred before writing began.
                 taken.discard();
                 context.execute(() -> failed(e));
             }
         });
     }
 
-    /** Transfer executor: deleting the old files can take a quarter of a second, and the log must not wait for that. */
+    /**
+     * Publishes the snapshot, and deletes the files that it replaces. Runs on the transfer executor, because the
+     * deletion can take a quarter of a second, and the log must not wait for that.
+     */
     private void publish(SnapshotFile file, long bytes) throws IOException {
         file.publish();
         LogFiles.dropGenerationsBefore(disk, file.epochLog(), file.generation());
@@ -197,14 +214,14 @@ final class LogCompactor {
         return closed;
     }
 
-    /** Writes nothing more. */
+    /** Closes the epoch log, and stops compacting it. */
     void close() {
         closed = true;
         epochLog.close();
         retire();
     }
 
-    /** Another compactor takes over. A snapshot that is not being written yet never will be. */
+    /** Discards a snapshot that was taken but is not being written yet, because another compactor takes over. */
     void retire() {
         GroupSnapshot taken = snapshot;
         snapshot = null;

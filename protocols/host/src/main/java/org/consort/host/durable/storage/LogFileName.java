@@ -5,11 +5,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of a file of a group's log.
+ * The parsed name of a segment file or snapshot file of a group's log.
  *
- * @param epochLog number of the epoch log that it belongs to, from 1
- * @param generation of its records, from 1; a snapshot goes with the records of its generation and all later ones
- * @param segment from 1; 0 for a snapshot
+ * @param epochLog the number of the epoch log that the file belongs to, starting at 1
+ * @param generation the generation of the file's records, starting at 1; a snapshot is followed by the records of its
+ *     own generation and all later generations
+ * @param segment the number of the segment, starting at 1; 0 for a snapshot
  */
 record LogFileName(long epochLog, long generation, long segment) {
 
@@ -31,7 +32,7 @@ record LogFileName(long epochLog, long generation, long segment) {
                 : Optional.empty();
     }
 
-    /** Whether it is an incomplete snapshot, which can't be used. */
+    /** Returns true if the name belongs to an incompletely written file, which can't be used. */
     static boolean isUnfinished(String name) {
         return name.endsWith(UNFINISHED);
     }

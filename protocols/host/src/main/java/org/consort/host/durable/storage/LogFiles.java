@@ -15,24 +15,28 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Reads the log that a node's earlier processes left on disk. It drops what was never reported as stable, and refuses a
- * damaged log. It changes nothing on disk, except for files that no recovery could ever need.
+ * Reads the log that a node's earlier processes have left on disk, and manages the files in the log's directory. When
+ * it reads, it ignores data that was never reported as stable, and rejects a damaged log. Reading changes nothing on
+ * disk, except that it deletes files that no recovery could ever need.
  */
 public final class LogFiles {
 
-    /** The backup from which a node without a log bootstraps its group. */
+    /** The name of the backup file from which a node without a log bootstraps its group. */
     public static final String BACKUP = "backup";
 
-    /** An empty file that is there if the group was forced to continue with another node's log. */
+    /** The name of an empty marker file that exists if the group was forced to continue with another node's log. */
     public static final String ABANDONED = "abandoned";
 
     /** Prefix of the names of files that are no longer part of a log. */
     public static final String ASIDE = "aside-";
 
-    /** An empty file that is there as long as there has to be a snapshot. */
-    /** Has the {@link FirstLog}, from the vote for a change to disk until the log exists. */
+    /**
+     * The name of the file that holds the {@link FirstLog}. It exists from the vote for a change to a durable stack
+     * until the log exists.
+     */
     private static final String FIRST_LOG = "first-log";
 
+    /** The name of an empty marker file that exists as long as the directory must contain a snapshot. */
     private static final String MARK = "has-log";
 
     private static final int SEGMENT_LIMIT_BYTES = Integer.MAX_VALUE - 64;
@@ -46,16 +50,17 @@ public final class LogFiles {
     }
 
     /**
-     * The newest epoch log. Its snapshot replaces all earlier ones. Empty if there is nothing to recover.
+     * Reads the newest epoch log, whose snapshot supersedes all earlier epoch logs. Returns empty if there is nothing
+     * to recover.
      *
-     * @throws CorruptLogException if something that was stable is missing, or is not what was written
+     * @throws CorruptLogException if data that was stable is missing, or differs from what was written
      * @throws IOException if the disk can't be read
      */
     public static Optional<EpochLogFiles> read(Disk disk) throws IOException {
         return new LogFiles(disk).newest();
     }
 
-    /** The highest number of an epoch log that has a file here. */
+    /** Returns the highest number of an epoch log that has a file on the disk, or 0 if there is none. */
     public static long lastEpochLog(Disk disk) throws IOException {
         long last = 0;
         for (String name : disk.names()) {
@@ -68,18 +73,20 @@ public final class LogFiles {
         return last;
     }
 
-    /** Deletes the files of all epoch logs before this one. */
+    /** Deletes the files of all epoch logs with a lower number than the given one. */
     public static void dropEpochLogsBefore(Disk disk, long epochLog) throws IOException {
         drop(disk, file -> file.epochLog() < epochLog);
     }
 
     /**
-     * Deletes all epoch logs that have a snapshot. A crash in between leaves the newest ones, which are a valid log.
+     * Deletes all epoch logs that have a snapshot. A crash during the deletion leaves the newest epoch logs, which are
+     * still valid.
      */
     static void dropAll(Disk disk) throws IOException {
         disk.delete(MARK);
         disk.forceNames();
-        // Oldest first: a node with only an older log would vote in the next epoch as if it had never been there.
+        // Deletes the oldest first, because a node that was left with only an older log would vote in the next epoch as
+        // if it had never taken part in it.
         SortedSet<Long> numbers = new TreeSet<>();
         disk.names().forEach(name -> LogFileName.snapshotOf(name).ifPresent(file -> numbers.add(file.epochLog())));
         for (long number : numbers) {
@@ -87,7 +94,7 @@ public final class LogFiles {
         }
     }
 
-    /** Deletes the files of an epoch log's generations before this one. */
+    /** Deletes the files of an epoch log that belong to earlier generations than the given one. */
     public static void dropGenerationsBefore(Disk disk, long epochLog, long generation) throws IOException {
         drop(disk, file -> file.epochLog() == epochLog && file.generation() < generation);
     }
@@ -98,7 +105,7 @@ public final class LogFiles {
         dropFirstLog(disk);
     }
 
-    /** Deletes the record of {@link #writeFirstLog}. That must be stable before the node votes with a log. */
+    /** Deletes the record of {@link #writeFirstLog}. The deletion must be stable before the node votes with a log. */
     public static void dropFirstLog(Disk disk) throws IOException {
         if (disk.names().contains(FIRST_LOG)) {
             disk.delete(FIRST_LOG);
@@ -106,7 +113,7 @@ public final class LogFiles {
         }
     }
 
-    /** Whether the disk has neither a log nor a trace of a lost log. */
+    /** Returns true if the disk has neither a log nor the marker of a lost log. */
     static boolean hasNoLog(Disk disk) throws IOException {
         return lastEpochLog(disk) == 0 && !disk.names().contains(MARK);
     }
@@ -141,7 +148,7 @@ public final class LogFiles {
         }
     }
 
-    /** Copies all files to names that begin with {@link #ASIDE}. The log stays valid. */
+    /** Copies all snapshots and segments to names that begin with {@link #ASIDE}. The original log stays valid. */
     static void copyAside(Disk disk, String prefix) throws IOException {
         List<LogFileName> files = disk.names().stream()
                 .flatMap(name -> LogFileName.snapshotOf(name).or(() -> LogFileName.segmentOf(name)).stream())
@@ -178,7 +185,8 @@ public final class LogFiles {
     }
 
     private static void drop(Disk disk, FileFilter which) throws IOException {
-        // Snapshots first, and durably: a snapshot without its log would look like damage.
+        // The snapshots are deleted first, and durably, because a snapshot without its segments would look like a
+        // damaged log.
         boolean any = false;
         for (String name : disk.names()) {
             if (LogFileName.snapshotOf(name).filter(which::test).isPresent()) {
@@ -230,13 +238,13 @@ public final class LogFiles {
     }
 
     /**
-     * A batch that is in two segments is the same in both: the first was not known to be stable when the second was
-     * begun.
+     * Validates a segment, and adds its batches to the epoch log. A batch may appear in two segments with the same
+     * content, if the first copy was not known to be stable when the second segment was begun.
      */
     private void take(LogFileName name, EpochLogFiles epochLog) throws IOException {
         SegmentReader segment = SegmentReader.read(name, content(name));
         if (!segment.hasBegun()) {
-            // The creation of this segment failed: what it would hold is in the next one, or was never reported as
+            // The creation of this segment failed. Its batches are in the next segment, or were never reported as
             // stable.
             refuseUnless(!segment.hasLaterBatch(), name, segment, "the segment's header is invalid");
             return;

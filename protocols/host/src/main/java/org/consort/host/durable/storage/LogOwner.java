@@ -11,11 +11,11 @@ import org.consort.VoterId;
 import org.consort.host.base.runtime.Disk;
 
 /**
- * The node and the group that a log belongs to, in a file beside it. If a log is copied to another node, its votes
- * would count twice, and what was acknowledged could be overwritten.
+ * The node and the group that a log belongs to, as recorded in a file next to the log. The file detects a log that was
+ * copied to another node, whose votes would count twice, so that acknowledged entries could be overwritten.
  *
- * @param group name of the group
- * @param voter the node, and the identity that an empty disk gets
+ * @param group the name of the group
+ * @param voter the node's name, and the disk identity that is assigned to an empty disk
  */
 public record LogOwner(String group, VoterId voter) {
 
@@ -24,7 +24,7 @@ public record LogOwner(String group, VoterId voter) {
     private static final int LIMIT_BYTES = 1 << 12;
     private static final Pattern CONTENT = Pattern.compile("node = (.*)\\ngroup = (.*)\\ndisk = ([0-9a-f]{1,16})\\n");
 
-    /** Whether the file that names the owner certainly does not exist. */
+    /** Returns true if the file that names the owner certainly does not exist. */
     public static boolean isMissing(Disk disk) {
         return disk.isMissing(FILE);
     }
@@ -47,11 +47,11 @@ public record LogOwner(String group, VoterId voter) {
     }
 
     /**
-     * Checks that what is on this disk belongs to this owner, or to nobody yet. A disk without a log forgets another
-     * owner.
+     * Checks that the disk belongs to this owner, or has no owner yet. If the disk has another owner but no log, that
+     * owner's file is deleted.
      *
      * @return the identity of the disk, if it has one
-     * @throws CorruptLogException if it belongs to another one
+     * @throws CorruptLogException if the disk has a log that belongs to another owner
      */
     public OptionalLong check(Disk disk) throws IOException {
         if (!disk.names().contains(FILE)) {
@@ -59,7 +59,8 @@ public record LogOwner(String group, VoterId voter) {
         }
         LogOwner found = read(disk);
         if (!found.text().equals(text()) && LogFiles.hasNoLog(disk)) {
-            // A refused change to a durable stack leaves the file. It must not keep a group in memory from a new name.
+            // A refused change to a durable stack leaves the file behind. It must not prevent renaming the node or the
+            // group while the group runs in memory.
             LogFiles.dropFirstLog(disk);
             disk.delete(FILE);
             return OptionalLong.empty();

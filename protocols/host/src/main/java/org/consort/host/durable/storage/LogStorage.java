@@ -28,11 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores the records of protocol instances on disk, with the snapshots that they follow. Group's thread.
+ * Manages the durable logs of one member: it stores the records of its protocol instances on disk, together with the
+ * snapshots that the records follow. Runs on the group's thread.
  *
- * <p>An epoch that keeps the durable protocol appends to the log of the previous epoch, after an {@link EpochBoundary}.
- * So the cost of such a change does not depend on the size of the state. Any other durable epoch begins a new log,
- * which counts only once its first snapshot is on disk.
+ * <p>An epoch that keeps the same durable protocol appends to the log of the previous epoch, after an
+ * {@link EpochBoundary}. So the cost of such a change does not depend on the size of the state. Any other durable epoch
+ * begins a new log, which is valid only once its first snapshot is on disk.
  */
 public final class LogStorage implements LogStore, EpochLog.Owner {
 
@@ -54,14 +55,19 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     /** The start of the last epoch in the newest log. */
     private @Nullable EpochBoundary lastEpoch;
 
-    /** The instance of the current epoch; null if it keeps no records, or its bundle is being updated. */
+    /**
+     * The log handle of the current epoch's protocol instance; null if that instance keeps no records, or its bundle is
+     * being updated.
+     */
     private @Nullable InstanceLog current;
 
     private boolean older;
-    /** Whether the group has changed to a stack in memory, and the log is still on disk. */
+    /** True if the group has changed to an in-memory stack, and the old log is still on disk. */
     private boolean isObsolete;
 
-    /** The prefix of a copy that has to be made before the log is changed; empty if there is none. */
+    /**
+     * The file name prefix for a copy of the log that has to be made before the next write; empty if no copy is due.
+     */
     private volatile String dueCopy = "";
 
     /** @param epochStored runs whenever a snapshot or the boundary of an epoch is on disk */
@@ -89,10 +95,11 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Gives the disk its identity as a voter, and records that it has no log yet. A member does so before it agrees to
-     * a change from memory to disk, so that it keeps its vote if it ends before its first snapshot is written.
+     * Writes the disk's voter identity, and records that the disk has no log yet. A member does so before it agrees to
+     * a change from an in-memory stack to a durable stack, so that it keeps its vote if it ends before its first
+     * snapshot is written.
      *
-     * @return completes on the group's thread, with the reason if the disk can't be written
+     * @return a future that completes on the group's thread, with the reason if the disk can't be written
      */
     public CompletableFuture<Optional<String>> prepareFirstLog(FirstLog log) {
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
@@ -111,7 +118,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                 fail.accept("it can't write to " + disk.where() + ": " + e);
             }
         };
-        // After the snapshots and deletions of an earlier log, which run on the transfer executor.
+        // The write is queued behind the snapshots and deletions of an earlier log, which run on the transfer executor.
         context.executors()
                 .transfer()
                 .execute(() -> context.executors().storage().execute(write));
@@ -133,7 +140,9 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return overwritten;
     }
 
-    /** Takes a snapshot soon. A log that loses its end then can't go back to an earlier state. */
+    /**
+     * Requests a snapshot soon, so that a restart can't return to an earlier state even if the end of the log is lost.
+     */
     public void requestSnapshot() {
         if (present != null) {
             present.request();
@@ -141,7 +150,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Returns the log of a protocol instance that begins; empty if the instance keeps no records.
+     * Opens the log for a protocol instance that is about to start. Returns empty if the instance keeps no records.
      *
      * @param continues whether older epoch logs are still needed by members that have not ended their epochs
      */
@@ -170,7 +179,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return Optional.of(attach((DurableProtocol) protocol));
     }
 
-    /** Whether a durable epoch that starts here would append to the newest log. */
+    /** Returns true if a durable epoch with the given start would append to the newest log. */
     public boolean isContinuedBy(EpochBoundary start) {
         return present != null && !present.isClosed() && lastEpoch != null && start.continues(lastEpoch);
     }
@@ -198,7 +207,10 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return attach(protocol, Optional.empty());
     }
 
-    /** Returns the log for an instance that only delivers an epoch that has ended. Nothing becomes stable for it. */
+    /**
+     * Returns a log handle for an instance that only replays an epoch that has already ended. Its records are dropped,
+     * and no sync is ever reported to it.
+     */
     public InstanceLog attachEnded(DurableProtocol protocol) {
         InstanceLog ended = new InstanceLog(newestLog(), protocol, context::now, Optional.empty());
         ended.supersede();
@@ -224,8 +236,8 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * True if what the current instance has sent would survive a crash by now, or never will, since the instance keeps
-     * no records.
+     * Returns true if the start of the current epoch would survive a crash by now, or if the group keeps no log, so
+     * that there is nothing to wait for.
      */
     @Override
     public boolean hasBegun() {
@@ -248,29 +260,29 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return (int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos));
     }
 
-    /** For how long the snapshot in progress has been written; 0 if there is none. */
+    /** Returns how long the current snapshot has been in progress, or 0 if there is none. */
     public long runningSnapshotNanos() {
         return present == null ? 0 : present.runningNanos();
     }
 
-    /** Whether this member can't take many more writes before its snapshot is on disk. */
+    /** Returns true if this member can't accept many more writes before its current snapshot is on disk. */
     public boolean isSnapshotOutrun() {
         LogCompactor compactor = present;
         return compactor != null && (compactor.isOutrun() || compactor.isOutOfMemory());
     }
 
-    /** Whether the current instance keeps records, or its next version will. */
+    /** Returns true if the current protocol instance keeps records, or if the next version of its bundle will. */
     @Override
     public boolean isDurable() {
         return present != null;
     }
 
-    /** Whether the instance that is to keep records does not exist yet. */
+    /** Returns true if a log is open, but the protocol instance that is to write to it does not exist yet. */
     public boolean isAwaited() {
         return present != null && current == null;
     }
 
-    /** Writes nothing more to the present logs. Their files stay until the first snapshot of another one is stable. */
+    /** Stops writing to the open logs. Their files are kept until the first snapshot of a new log is stable. */
     public void suspend() {
         if (present != null) {
             present.close();
@@ -280,7 +292,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         instances.clear();
     }
 
-    /** Like {@link #suspend}, and marks the files as {@link LogFiles#ABANDONED}. */
+    /** Stops writing like {@link #suspend}, and marks the files as {@link LogFiles#ABANDONED}. */
     public void abandon() {
         suspend();
         context.executors().storage().execute(() -> {
@@ -316,12 +328,12 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         }
     }
 
-    /** Whether {@link #dropOlder} has files to delete although their instances may be gone. */
+    /** Returns true if {@link #dropOlder} has files to delete, even if their protocol instances are already gone. */
     public boolean hasOlder() {
         return older || isObsolete;
     }
 
-    /** Forgets the instances of past epochs, and closes all logs but the newest. Their files stay. */
+    /** Releases the instances of past epochs, and closes all logs except the newest. Their files are kept. */
     public void closeOlder() {
         LogCompactor compactor = present;
         instances.removeIf(instance -> instance != current);
@@ -335,8 +347,8 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Every member of the view has durably begun the current epoch: deletes older epoch logs, which are not needed any
-     * more.
+     * Deletes the older epoch logs. They are no longer needed once every member of the view has durably begun the
+     * current epoch, which is when this is called.
      */
     public void dropOlder() {
         closeOlder();
@@ -350,7 +362,9 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         }
     }
 
-    /** The group runs in memory now: deletes what is on disk, but no epoch log that begins later. */
+    /**
+     * Deletes the log on disk, because the group now runs in memory. An epoch log that begins later is not affected.
+     */
     private void dropAll() {
         isObsolete = false;
         LOG.warn(
@@ -366,22 +380,23 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     /**
-     * Snapshots are written on the same executor, so this runs after those of earlier epochs, and before those of later
-     * ones.
+     * Runs a deletion on the transfer executor. Snapshots are written on the same executor, so the deletion runs after
+     * the snapshots of earlier epochs, and before those of later epochs.
      */
     private void drop(Deletion deletion) {
         context.executors().transfer().execute(() -> {
             try {
                 deletion.run();
             } catch (IOException e) {
-                // A member that has ended runs no more tasks. Its disk may be closed, which is not worth a warning.
+                // Logs through the member's executor, so that nothing is logged if the member has ended. Its disk may
+                // then simply be closed, which is not worth a warning.
                 context.execute(() -> LOG.warn(
                         "CONSORT-H403 group={} old log files can't be deleted: {}", context.name(), e.toString()));
             }
         });
     }
 
-    /** Copies the log before anything more is written. */
+    /** Arranges for the log's files to be copied aside before anything more is written. */
     public void keepCopy() {
         String prefix = LogFiles.ASIDE + Long.toHexString(context.self().incarnation()) + "-";
         dueCopy = prefix;
@@ -392,7 +407,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
                 disk.where());
     }
 
-    /** The member has ended. Its files stay. */
+    /** Closes all logs and releases the reserved disk space, because the member has ended. The files are kept. */
     public void close() {
         suspend();
         present = null;
@@ -431,7 +446,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
     }
 
     private void forEachInstance(EpochLog epochLog, Consumer<InstanceLog> event) {
-        // A protocol may end the member, which clears the list.
+        // Iterates by index, because a protocol may end the member, which clears the list.
         for (int i = 0; i < instances.size(); i++) {
             if (instances.get(i).uses(epochLog)) {
                 event.accept(instances.get(i));

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. None of them was
- * acknowledged, unless another disk has lost data, and this node can't tell. A file has a line for each entry, followed
- * by its payload and a line break.
+ * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. Such entries were never
+ * acknowledged unless another voter's disk has lost data, which this node can't rule out. A file has a line for each
+ * entry, followed by its payload and a line break.
  *
  * <p>A file is named {@code *.pending} until the node has decided whether an operator has to review it. A crash before
  * that decision therefore can't lose the warning.
@@ -34,11 +34,15 @@ public final class OverwrittenEntries {
 
     private final Queue<Unsaved> unsaved = new ConcurrentLinkedQueue<>();
 
-    /** The pending files that this incarnation has saved, without their suffix. Storage executor. */
+    /**
+     * The names of the pending files that this incarnation has saved, without their suffix. Used only on the storage
+     * executor.
+     */
     private final Queue<String> undecided = new ArrayDeque<>();
 
     /**
-     * Copies an atomic block, to be saved before anything more is written to the log. Group's thread.
+     * Copies an atomic block, to be saved before anything more is written to the log. Must be called on the group's
+     * thread.
      *
      * @param needsDecision whether {@link #markForReview} or {@link #dismiss} will follow
      */
@@ -47,8 +51,8 @@ public final class OverwrittenEntries {
     }
 
     /**
-     * Writes the blocks that were added to a new file, and deletes the oldest files. After a failure, the next call
-     * writes them again. Storage executor.
+     * Writes the queued blocks to a new file, and deletes the oldest files if there are too many. After a failure, the
+     * next call writes the blocks again. Must be called on the storage executor.
      */
     void save(Disk disk) throws IOException {
         if (unsaved.isEmpty()) {
@@ -90,14 +94,17 @@ public final class OverwrittenEntries {
     }
 
     /**
-     * Renames the files that were saved since the last decision, so that they stay until an operator removes them.
-     * After a failure, the next call continues. Storage executor.
+     * Marks the files that were saved since the last decision for review, so that they are kept until an operator
+     * removes them. After a failure, the next call continues. Must be called on the storage executor.
      */
     public void markForReview(Disk disk) throws IOException {
         decide(disk, REVIEW);
     }
 
-    /** The entries that were saved since the last decision can't have been acknowledged. Storage executor. */
+    /**
+     * Marks the files that were saved since the last decision as needing no review, because their entries can't have
+     * been acknowledged. Must be called on the storage executor.
+     */
     public void dismiss(Disk disk) throws IOException {
         decide(disk, "");
     }
@@ -114,9 +121,9 @@ public final class OverwrittenEntries {
     }
 
     /**
-     * Marks the files on which an earlier incarnation has not decided. Storage executor.
+     * Marks the files that an earlier incarnation has left pending for review. Must be called on the storage executor.
      *
-     * @return whether there were any
+     * @return true if there were any such files
      */
     public boolean markAbandoned(Disk disk) throws IOException {
         List<String> abandoned = disk.names().stream()
@@ -130,7 +137,7 @@ public final class OverwrittenEntries {
         return !abandoned.isEmpty();
     }
 
-    /** The sorted names of the files that an operator has to review. */
+    /** Returns the sorted names of the files that an operator has to review. */
     public static List<String> toReview(Disk disk) throws IOException {
         return disk.names().stream()
                 .filter(name -> name.startsWith(PREFIX) && name.endsWith(REVIEW))

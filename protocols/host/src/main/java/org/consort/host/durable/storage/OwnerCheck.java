@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the file of the {@link LogOwner} again if it is deleted while the node runs. Without it, the node could not
- * restart from its log. Group's thread.
+ * Rewrites the {@link LogOwner} file if it is deleted while the node runs. Without that file, the node could not
+ * restart from its log. Runs on the group's thread.
  */
 final class OwnerCheck {
     private static final Logger LOG = LoggerFactory.getLogger(OwnerCheck.class);
@@ -20,7 +20,10 @@ final class OwnerCheck {
     private final Disk disk;
     private final Conditions.Source failing;
 
-    /** {@link Long#MAX_VALUE} during a check, so that checks don't pile up behind a disk that hangs. */
+    /**
+     * The time of the next check. It is {@link Long#MAX_VALUE} during a check, so that checks don't pile up behind a
+     * disk that hangs.
+     */
     private long dueNanos = Long.MIN_VALUE;
 
     OwnerCheck(MemberContext context, Disk disk) {
@@ -46,7 +49,10 @@ final class OwnerCheck {
         }
     }
 
-    /** Returns why the file is still missing; empty if it is there. Storage executor. */
+    /**
+     * Rewrites the owner file if it is missing. Returns the reason if that fails, and otherwise an empty string. Runs
+     * on the storage executor.
+     */
     private String repair(LogOwner owner) {
         try {
             if (LogOwner.isMissing(disk)) {

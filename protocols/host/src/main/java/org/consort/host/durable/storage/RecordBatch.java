@@ -8,13 +8,15 @@ import java.util.zip.CRC32C;
 import org.consort.spi.Frame;
 
 /**
- * Records that go to disk together, with one fsync. Created and filled on the group's thread, then owned by the storage
- * executor.
+ * A batch of records that are written to disk together, with one fsync. It is created and filled on the group's thread,
+ * and then handed over to the storage executor.
  *
- * <p>{@code header: magic 4 | crc of what follows in it 4 | number 8 | length of the body 4 | records 4}; body: for
- * each record {@code length 4 | crc 4 | bytes}, the crc over number, place in the body and bytes. Little-endian.
+ * <p>The header is {@code magic 4 | crc of the rest of the header 4 | number 8 | length of the body 4 | records 4}. The
+ * body has {@code length 4 | crc 4 | bytes} for each record, where the crc covers the batch's number, the record's
+ * position and its bytes. All numbers are little-endian.
  *
- * <p>A batch is written only when the one before is stable. So damage with a valid batch after it is never a torn tail.
+ * <p>A batch is written only when the previous batch is stable. So damage that is followed by a valid batch is never
+ * just a torn write at the end of the log.
  */
 public final class RecordBatch {
 
@@ -27,18 +29,21 @@ public final class RecordBatch {
     private static final int INITIAL_BYTES = 1 << 12;
     private static final int NUMBER_AT = 8;
 
-    /** A batch may hold the whole retained log. A heap that is half full has no room for that in one array. */
+    /**
+     * The size of the pieces into which a large batch is split. A batch may hold the whole retained log, and a
+     * half-full heap has no room for that in one array.
+     */
     private static final int PIECE_BYTES = 1 << 18;
 
     private final long generation;
-    /** The pieces before {@link #bytes}. No record spans two pieces. */
+    /** The filled pieces that precede {@link #bytes}. No record spans two pieces. */
     private final List<ByteBuffer> full = new ArrayList<>();
 
     private int fullBytes;
     private ByteBuffer bytes;
     private int records;
 
-    /** An empty batch of a generation. */
+    /** Creates an empty batch for the given generation. */
     public RecordBatch(long generation) {
         this(generation, ByteBuffer.allocate(INITIAL_BYTES).order(ByteOrder.LITTLE_ENDIAN));
     }
@@ -48,22 +53,22 @@ public final class RecordBatch {
         this.bytes = bytes.position(HEADER_BYTES);
     }
 
-    /** An empty batch that takes over the buffer of this one, which nobody may use afterwards. */
+    /** Returns an empty batch that reuses this batch's buffer. This batch must not be used afterwards. */
     RecordBatch recycle(long nextGeneration) {
         return new RecordBatch(nextGeneration, bytes);
     }
 
-    /** The generation that its records belong to. */
+    /** Returns the generation that this batch's records belong to. */
     public long generation() {
         return generation;
     }
 
-    /** How many bytes it takes on disk. */
+    /** Returns the size of this batch on disk, in bytes. */
     public int length() {
         return fullBytes + bytes.position();
     }
 
-    /** True if it has no record. */
+    /** Returns true if this batch has no record. */
     public boolean isEmpty() {
         return records == 0;
     }
@@ -77,7 +82,7 @@ public final class RecordBatch {
         records++;
     }
 
-    /** The bytes as they go to disk under this number, in pieces. */
+    /** Fills in the header and the checksums for the given batch number, and returns the pieces to write to disk. */
     List<ByteBuffer> sealed(long number) {
         List<ByteBuffer> pieces = new ArrayList<>(full);
         pieces.add(bytes);
@@ -110,7 +115,10 @@ public final class RecordBatch {
         return (int) crc.getValue();
     }
 
-    /** The checksum covers the position within the batch, so that reordered records are detected. */
+    /**
+     * Returns the checksum of a record. It also covers the record's position within the batch, so that reordered
+     * records are detected.
+     */
     static int crcOfRecord(CRC32C crc, long number, int place, ByteBuffer record) {
         ByteBuffer salt = ByteBuffer.allocate(Long.BYTES + 2 * Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         salt.putLong(number).putInt(place).putInt(record.remaining()).flip();

@@ -7,10 +7,16 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.consort.host.base.wire.UnknownFormatException;
 
-/** A segment as it is read: the valid batches from its beginning on, and what follows them. */
+/**
+ * Parses one segment file of a log. It finds the valid batches from the beginning of the file on, and can examine the
+ * bytes after them to distinguish a torn write from damage.
+ */
 final class SegmentReader {
 
-    /** {@code magic 8 | epoch log 8 | generation 8 | segment 8 | number of its first batch 8 | crc of all that 4}. */
+    /**
+     * The length of a segment's header: {@code magic 8 | epoch log 8 | generation 8 | segment 8 | number of its first
+     * batch 8 | crc of all that 4}.
+     */
     static final int HEADER_BYTES = 44;
 
     private static final FileFormat FORMAT = new FileFormat("CNSTLOG1");
@@ -19,7 +25,7 @@ final class SegmentReader {
     /** Where a record is in the segment. */
     record RecordRange(int offset, int length) {}
 
-    /** A batch: its number, its records, and where it is. */
+    /** A valid batch, with its number, its records, and its start and end offset in the segment. */
     record ValidBatch(long number, List<RecordRange> records, int from, int to) {}
 
     private final ByteBuffer bytes;
@@ -51,30 +57,31 @@ final class SegmentReader {
         if (segment.begun) {
             segment.first = segment.bytes.getLong(HEADER_BYTES - Integer.BYTES - Long.BYTES);
             segment.end = HEADER_BYTES;
-            // A damaged mark is skipped: nothing relies on it, and the batch after it may have been acknowledged.
+            // The second attempt skips a damaged mark (an empty batch). Nothing relies on a mark, and the batch after
+            // it may have been acknowledged.
             while (segment.takeBatch(segment.end) || segment.takeBatch(segment.end + RecordBatch.HEADER_BYTES)) {
-                // as long as they are valid and in order
+                // Continues for as long as the batches are valid and in order.
             }
         }
         return segment;
     }
 
-    /** False if its header is missing or invalid. */
+    /** Returns true if the segment has a valid header. */
     boolean hasBegun() {
         return begun;
     }
 
-    /** The number of its first batch. */
+    /** Returns the number of the segment's first batch. */
     long first() {
         return first;
     }
 
-    /** The number that follows the last valid batch. */
+    /** Returns the batch number that follows the last valid batch. */
     long next() {
         return first + good.size();
     }
 
-    /** The offset at which the valid batches end. */
+    /** Returns the offset at which the valid batches end. */
     int validBytes() {
         return end;
     }
@@ -91,12 +98,15 @@ final class SegmentReader {
         return bytes;
     }
 
-    /** A batch as it was written. */
+    /** Returns the raw bytes of a batch, as they were written. */
     ByteBuffer bytesOf(ValidBatch batch) {
         return bytes.slice(batch.from(), batch.to() - batch.from());
     }
 
-    /** True if a later batch follows the damage: then what is damaged was stable once. */
+    /**
+     * Returns true if a later batch follows the invalid data. In that case the invalid data was once stable, so it is
+     * damage and not a torn write.
+     */
     boolean hasLaterBatch() {
         for (int at = end + 1; at + RecordBatch.HEADER_BYTES <= bytes.capacity(); at++) {
             if (isHeader(at) && bytes.getLong(at + 8) > next()) {
@@ -146,7 +156,7 @@ final class SegmentReader {
             return false;
         }
         if (count == 0) {
-            // A mark: it only says that everything before it was stable.
+            // A batch without records is a mark, which only shows that everything before it was stable.
             end = at;
             return true;
         }

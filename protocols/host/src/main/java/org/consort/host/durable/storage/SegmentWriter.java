@@ -11,8 +11,8 @@ import org.consort.host.base.runtime.FileLostException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the batches of one epoch log, each stable before the next. A segment in which a write failed is never written
- * to again. Runs on the storage executor.
+ * Writes the batches of one epoch log to segment files, and makes each batch stable before it writes the next. A
+ * segment in which a write has failed is never written to again. Runs on the storage executor.
  */
 public final class SegmentWriter {
 
@@ -21,7 +21,10 @@ public final class SegmentWriter {
     private final long limitBytes;
     private final AtomicLong lastEpochLog;
 
-    /** The segments that have stable batches, since the last snapshot that {@link #check} was told of. */
+    /**
+     * The segments that contain stable batches, starting at the generation of the last snapshot that was passed to
+     * {@link #check}.
+     */
     private final List<LogFileName> stableFiles = new ArrayList<>();
 
     private Disk.@Nullable Appender appender;
@@ -34,11 +37,11 @@ public final class SegmentWriter {
     private @Nullable ByteBuffer batchToRewrite;
 
     /**
-     * Writes a new epoch log, with the next number that no file and no other writer has.
+     * Creates a writer for a new epoch log, which gets the next number that no file and no other writer has used.
      *
-     * @param limitBytes length after which the next segment is begun
-     * @param lastEpochLog the highest number that a writer of this disk has used. Its files may have been deleted, or
-     *     it may have none yet
+     * @param limitBytes the length after which the next segment is begun
+     * @param lastEpochLog the highest number that a writer of this disk has used. The files of that epoch log may have
+     *     been deleted, or may not exist yet
      */
     public SegmentWriter(Disk disk, long limitBytes, AtomicLong lastEpochLog) {
         this.disk = disk;
@@ -47,8 +50,8 @@ public final class SegmentWriter {
     }
 
     /**
-     * Continues after what was read of an epoch log. Its last batch is written once more: it could be read, but an
-     * fsync that failed may have left it in memory only.
+     * Continues an epoch log after the batches that were read from it. The last batch is written again: although it
+     * could be read, a failed fsync may have left it only in the page cache.
      */
     public void resumeAfter(EpochLogFiles files) {
         epochLog = files.epochLog();
@@ -63,7 +66,7 @@ public final class SegmentWriter {
     /**
      * Writes a batch and makes it stable.
      *
-     * @throws IOException if it is not stable; the next try goes to a new segment
+     * @throws IOException if the batch is not stable; the next attempt then writes to a new segment
      */
     public void write(RecordBatch batch) throws IOException {
         if (appender == null || batch.generation() != generation || bytes >= limitBytes) {
@@ -98,7 +101,10 @@ public final class SegmentWriter {
         number++;
     }
 
-    /** Marks everything before as stable, without waiting for the disk. A mark has the number of the next batch. */
+    /**
+     * Appends a mark, an empty batch which shows that all earlier batches are stable. It is not synced, and it has the
+     * number of the next batch.
+     */
     public void mark() {
         if (appender == null) {
             return;
@@ -108,16 +114,17 @@ public final class SegmentWriter {
             bytes += sealed.remaining();
             open().write(sealed);
         } catch (IOException e) {
-            // Nothing relies on a mark; but what follows it now is unknown.
+            // Nothing relies on a mark, but the end of the segment is now in an unknown state, so the segment is not
+            // used any further.
             abandon();
         }
     }
 
     /**
-     * Checks that the files that a restart would read are still there.
+     * Checks that the files that a restart would read still exist.
      *
-     * @param snapshotGeneration of the last snapshot that is on disk
-     * @throws FileLostException if one is not
+     * @param snapshotGeneration the generation of the last snapshot that is on disk
+     * @throws FileLostException if a file is missing
      */
     void check(long snapshotGeneration) throws IOException {
         Disk.Appender open = appender;
@@ -133,7 +140,10 @@ public final class SegmentWriter {
         }
     }
 
-    /** A compaction may delete the file at any time, but it saves a later snapshot first. */
+    /**
+     * Checks that a file exists, or that a later snapshot has superseded it. A compaction may delete the file at any
+     * time, but it saves a later snapshot first.
+     */
     private void checkExists(LogFileName name) throws FileLostException {
         if (disk.isMissing(name.text())
                 && LongStream.rangeClosed(name.generation() + 1, generation)
@@ -142,7 +152,7 @@ public final class SegmentWriter {
         }
     }
 
-    /** Writes nothing more, until the next batch. */
+    /** Closes the current segment. The next batch, if there is one, begins a new segment. */
     public void close() {
         Disk.Appender open = appender;
         appender = null;
@@ -150,12 +160,12 @@ public final class SegmentWriter {
             try {
                 open.close();
             } catch (IOException e) {
-                // Each batch was made stable when it was written: closing adds nothing.
+                // Ignoring the failure is safe, because each batch was already made stable when it was written.
             }
         }
     }
 
-    /** The number of the epoch log; 0 before its first batch. */
+    /** Returns the number of the epoch log, or 0 before its first batch. */
     public long epochLog() {
         return epochLog;
     }
@@ -182,14 +192,14 @@ public final class SegmentWriter {
         generation = next;
     }
 
-    /** Deletes a segment that holds nothing stable. */
+    /** Closes the current segment after a failure, and deletes it if it holds no stable batch. */
     private void abandon() {
         close();
         if (!holdsStable) {
             try {
                 disk.delete(file);
             } catch (IOException e) {
-                // It stays, and recovery skips it: a later segment begins at the same batch.
+                // The file stays, and recovery skips it, because a later segment begins with the same batch.
             }
         }
     }

@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 import org.consort.host.base.runtime.Disk;
 
 /**
- * A snapshot of a group's state on disk: {@code magic 8}, the content, {@code length 8 | crc 4}. It gets its final name
- * once it is completely stable.
+ * Writes and reads the file that holds a snapshot of a group's state: {@code magic 8}, the content, {@code length 8 |
+ * crc 4}. The file gets its final name only when it is completely stable.
  */
 public final class SnapshotFile {
 
@@ -19,36 +19,39 @@ public final class SnapshotFile {
     private static final int TRAILER_BYTES = Long.BYTES + Integer.BYTES;
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** An fsync of the log may wait for all unsynced data on its disk, and would then seem overdue. */
+    /**
+     * A snapshot is synced each time this many bytes were written. An fsync of the log may have to wait for all
+     * unsynced data on its disk, and would otherwise seem overdue.
+     */
     static final int SYNC_BYTES = 8 << 20;
 
-    /** Writes the content. */
+    /** Supplies the content of a snapshot. */
     public interface Content {
         /** Writes the whole content. */
         void writeTo(OutputStream out) throws IOException;
     }
 
-    /** Reads the content. */
+    /** Consumes the content of a snapshot. */
     public interface Use<T> {
-        /** Reads as much as it needs. */
+        /** Reads as much of the content as it needs, and returns the result. */
         T read(InputStream in) throws IOException;
     }
 
     private final Disk disk;
     private final LogFileName name;
 
-    /** The snapshot of one generation of an epoch log. */
+    /** Refers to the snapshot file of the given generation of an epoch log. */
     public SnapshotFile(Disk disk, long epochLog, long generation) {
         this.disk = disk;
         this.name = new LogFileName(epochLog, generation, 0);
     }
 
-    /** The number of the epoch log that it belongs to. */
+    /** Returns the number of the epoch log that this snapshot belongs to. */
     public long epochLog() {
         return name.epochLog();
     }
 
-    /** The generation with which its records begin. */
+    /** Returns the first generation of the records that follow this snapshot. */
     public long generation() {
         return name.generation();
     }
@@ -86,7 +89,7 @@ public final class SnapshotFile {
     }
 
     /**
-     * Reads the snapshot.
+     * Verifies a snapshot file, and passes its content to the given function.
      *
      * @throws CorruptLogException if it is corrupt
      */
@@ -94,7 +97,7 @@ public final class SnapshotFile {
         return check(disk, file).read(use);
     }
 
-    /** A snapshot whose checksum is right, with so many bytes of content. */
+    /** A snapshot file whose checksum was verified, with the length of its content in bytes. */
     public record Checked(Disk disk, String file, long bytes) {
         public <T> T read(Use<T> use) throws IOException {
             try (InputStream in = disk.open(file)) {
@@ -104,14 +107,14 @@ public final class SnapshotFile {
         }
     }
 
-    /** Reads all of it to check the checksum. */
+    /** Reads a whole snapshot file to verify its format and its checksum. */
     public static Checked check(Disk disk, String file) throws IOException {
         CRC32C crc = new CRC32C();
         byte[] held = new byte[0];
         long total = 0;
         try (InputStream in = disk.open(file)) {
             byte[] piece = in.readNBytes(BUFFER_BYTES);
-            // First, because another version may have another checksum.
+            // The format is checked first, because another version of the format may compute its checksum differently.
             if (!FORMAT.matches(file, piece)) {
                 throw new CorruptLogException(disk, file, 0, "the snapshot's header is invalid");
             }
@@ -185,7 +188,7 @@ public final class SnapshotFile {
         }
     }
 
-    /** Ends where the content does. */
+    /** A stream that ends at the end of the snapshot's content, before the trailer. */
     private static final class Limited extends InputStream {
         private final InputStream in;
         private long left;

@@ -2,20 +2,23 @@ package org.consort.host.kernel.context;
 
 /** Why a member ends. */
 public enum End {
-    /** Its user has asked for that. */
+    /** The member's user has requested to leave. */
     LEFT,
-    /** A view was formed without it. */
+    /** The other members have formed a view without this member. */
     EXCLUDED,
-    /** It yields to another timeline, which may lack some of its entries. */
+    /** The member yields to another timeline, which may lack some of the member's entries. */
     DIVERGED,
-    /** It can't continue as this incarnation, for example because a module is missing. */
+    /** The member can't continue as this incarnation, for example because a module is missing. */
     MUST_REJOIN,
-    /** It has met a fault that another incarnation would meet again, or it blocks the other members. */
+    /**
+     * The member has hit a fault that another incarnation would hit again, or it blocks the other members. The node
+     * does not rejoin.
+     */
     FAILED,
-    /** Its protocol threw an exception, or hangs. Its state is intact. */
+    /** The member's protocol has thrown an exception, or hangs. The member's state is intact. */
     PROTOCOL_FAILED,
-    /** It was ejected, so that it starts again with the group's state. */
+    /** The member was ejected, and has to rejoin with a fresh copy of the group's state. */
     EJECTED,
-    /** The group runs on another transport. */
+    /** The group runs on another transport, on which the next incarnation has to join. */
     MOVED
 }

@@ -16,21 +16,21 @@ import org.consort.host.kernel.modules.GroupModules;
 import org.consort.spi.transport.ChannelRequest;
 
 /**
- * The context that all incarnations of this node's member of a group share.
+ * The objects that all incarnations of this node's member of a group share.
  *
  * @param status the group as users see it
- * @param notes what each incarnation passes on to the next
- * @param exclusions how often this node was excluded. Sponsors count that too, but can't always tell an exclusion from
- *     a voluntary leave
- * @param settings the host's own settings, checked
- * @param requestedSettings the settings as the user gave them, with those of protocols and models
+ * @param notes the information that each incarnation passes on to the next
+ * @param exclusions the back-off for how often this node was excluded. Sponsors count that too, but can't always
+ *     distinguish an exclusion from a voluntary leave
+ * @param settings the host's own settings, validated
+ * @param requestedSettings the settings as the user gave them, including those of protocols and models
  * @param environment threads, clocks and randomness
  * @param modules protocols, models and transports
- * @param executors threads of this group
+ * @param executors the threads of this group
  * @param disk the group's files at this node
- * @param counters across incarnations
+ * @param counters the group's counters, across incarnations
  * @param properties the node's description of itself
- * @param security what protects the group's links
+ * @param security the protection of the group's links
  * @param memory the group's part of the node's memory budget
  */
 public record GroupContext(
@@ -50,7 +50,7 @@ public record GroupContext(
 
     private static final int FRAME_LIMIT_BYTES = 1 << 20;
 
-    /** How a member with this identity opens its channels. */
+    /** Returns the request with which the member with the given identity opens its channels. */
     public ChannelRequest channelRequest(MemberId self) {
         return new ChannelRequest(
                 requestedSettings.name(),
@@ -59,7 +59,7 @@ public record GroupContext(
                 settings.timing().heartbeatNanos());
     }
 
-    /** Names and wire versions of the protocols here. */
+    /** Returns the names and wire versions of the protocols that are installed at this node. */
     public List<String> protocolVersions() {
         return modules.protocolTypes().stream()
                 .flatMap(type -> modules.protocol(type).stream())
@@ -67,7 +67,7 @@ public record GroupContext(
                 .toList();
     }
 
-    /** Whether this protocol is missing, or has failed and can't even read its log. */
+    /** Returns true if the given protocol is missing, or has failed so badly that it can't even read its log. */
     public boolean isLogUnreadable(String protocol) {
         return modules.isAway(protocol)
                 || status.failureOf(protocol)
@@ -91,7 +91,7 @@ public record GroupContext(
      * The executors of one group, in addition to its own thread.
      *
      * @param transfer writes and reads whole states, which takes long
-     * @param records writes the entries that joiners still need
+     * @param records writes the log entries that joiners still need to temporary files
      */
     public record GroupExecutors(
             Callbacks callbacks,

@@ -33,21 +33,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What users see of a group at this node, across the incarnations of its member: identity, state, view and stack.
- * Reports each change to the users' listeners. The group's thread changes it, and any thread may read it.
+ * Holds what users see of a group at this node, across the incarnations of its member: identity, state, view and stack.
+ * It reports each change to the users' listeners. The group's thread updates it, and any thread may read it.
  */
 public final class GroupStatus {
     private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
-    /** A node is refused briefly while the group still counts its last incarnation. */
+    /**
+     * How long a misconfiguration must last before the first warning. A brief refusal is normal while the group still
+     * counts the node's previous incarnation as a member.
+     */
     private static final long FIRST_WARNING_NANOS = 5_000_000_000L;
 
     private static final long WARNING_PAUSE_NANOS = 60_000_000_000L;
 
     /**
-     * These values change together.
+     * The state and its conditions, which are replaced together so that readers see consistent values.
      *
      * @param unavailable why the state is not {@link State#ACTIVE}
-     * @param raised by the parts of the member
+     * @param raised the conditions that the member's components have raised
      * @param ofModels reads the conditions of the member's state machines, which any thread may change
      */
     private record Status(
@@ -65,9 +68,9 @@ public final class GroupStatus {
     }
 
     /**
-     * A protocol of this type has ended this node's member, with an exception or a hang.
+     * Records that a protocol of the given type has ended this node's member, with an exception or a hang.
      *
-     * @param isLogUnreadable whether it did so although it only had to read its log
+     * @param isLogUnreadable whether the protocol failed even though it only had to read its log
      */
     public record ProtocolFailure(String type, String message, boolean isLogUnreadable) {}
 
@@ -102,7 +105,7 @@ public final class GroupStatus {
     private volatile Statistics protocolStatistics = Statistics.NONE;
     private volatile OptionalLong warningDueNanos = OptionalLong.empty();
 
-    /** @param stack with which this node would bootstrap the group */
+    /** @param stack the stack with which this node would bootstrap the group */
     public GroupStatus(String name, MemberId self, ProtocolStack stack, Callbacks callbacks, GroupCounters counters) {
         this.name = name;
         this.self = self;
@@ -126,12 +129,12 @@ public final class GroupStatus {
         return why.isEmpty() ? rescueFailure.map(Condition::message).orElse("") : why;
     }
 
-    /** The last view that was installed; empty before the first one. */
+    /** Returns the last view that was installed, or empty before the first view. */
     public Optional<View> view() {
         return Optional.ofNullable(view);
     }
 
-    /** Whether this node has been in the view, now or before. */
+    /** Returns true if this node is, or has ever been, in the view. */
     public boolean hasJoined() {
         return view != null;
     }
@@ -181,28 +184,31 @@ public final class GroupStatus {
         return stack;
     }
 
-    /** Completes when this node is in the view for the first time. */
+    /** Returns a future that completes when this node is in the view for the first time. */
     public CompletableFuture<View> joined() {
         return joined;
     }
 
-    /** The next member has this identity. */
+    /** Sets the identity of the next incarnation of this node's member. */
     public void reincarnate(MemberId next) {
         self = next;
     }
 
-    /** A member has started on this executor. The status includes the conditions of its models until it has ended. */
+    /**
+     * Records that a member has started on the given executor. The status includes the conditions of that member's
+     * models until it has ended.
+     */
     public void started(MemberExecutor executor, Supplier<List<Condition>> ofModels) {
         member = executor;
         status = new Status(status.state(), status.unavailable(), status.raised(), ofModels);
     }
 
-    /** Tells the listeners if the most urgent condition has changed. */
+    /** Notifies the listeners if a change of the models' conditions has changed the most urgent condition. */
     public void modelConditionsChanged() {
         state(status);
     }
 
-    /** The member has ended. */
+    /** Records that the current member has ended, and clears the conditions that its components have raised. */
     public void ended(long nowNanos) {
         blocked.setBlocked(false, nowNanos);
         member = null;
@@ -211,10 +217,10 @@ public final class GroupStatus {
         status = new Status(status.state(), status.unavailable(), List.of(), ofModels);
     }
 
-    /** The member is in its first view. */
+    /** Records that the member has entered its first view, makes the state active, and notifies the listeners. */
     public void entered(View first, ProtocolStack on, long inEpoch, Statistics ofProtocol) {
         if (!on.protocol().equals(stack.protocol())) {
-            // This node has missed a change, so it does not know what ran before.
+            // This node has missed a stack change, so it is unknown which protocol ran before the current one.
             previousProtocol = Optional.empty();
         }
         epoch = inEpoch;
@@ -234,7 +240,7 @@ public final class GroupStatus {
         });
     }
 
-    /** Another epoch has begun. */
+    /** Records that a new epoch has begun with the given stack, and notifies the listeners. */
     public void stackChanged(ProtocolStack on, long begun, Statistics ofProtocol) {
         if (!on.protocol().equals(stack.protocol())) {
             previousProtocol = Optional.of(stack);
@@ -246,42 +252,45 @@ public final class GroupStatus {
         callbacks.execute(() -> listeners.each(l -> l.onStack(on, begun)));
     }
 
-    /** Deliveries have resumed after a change of the stack. */
+    /** Records how long a stack change has interrupted deliveries, and notifies the listeners. */
     public void resumed(PauseMeter.Change change, long pauseNanos) {
         counters.pauses().add(pauseNanos);
         callbacks.execute(() ->
                 listeners.each(l -> l.onStackPause(change.stack(), change.epoch(), Duration.ofNanos(pauseNanos))));
     }
 
-    /** The last stack with another protocol than this one that has run at this node. */
+    /** Returns the last stack that has run at this node with a different protocol than the given one, if any. */
     public Optional<ProtocolStack> stackBefore(String protocol) {
         return hasJoined() && !stack.protocol().equals(protocol)
                 ? Optional.of(stack)
                 : previousProtocol.filter(previous -> !previous.protocol().equals(protocol));
     }
 
-    /** The failure is part of the status until this node is a member again. */
+    /** Records a protocol failure, which is shown in the status until this node is a member again. */
     public void protocolFailed(ProtocolFailure failure) {
         protocolFailure = Optional.of(failure);
         failures.put(failure.type(), failure);
     }
 
-    /** The last failure of this protocol, unless it has run or was updated since. */
+    /** Returns the last failure of the given protocol, or empty if the protocol has run or was updated since. */
     public Optional<ProtocolFailure> failureOf(String protocol) {
         return Optional.ofNullable(failures.get(protocol));
     }
 
-    /** Another version of this protocol is installed. Returns true if the one before had failed. Any thread. */
+    /**
+     * Forgets the failure of the given protocol, for example because another version was installed. Returns true if
+     * there was a failure. May be called from any thread.
+     */
     public boolean forgetFailure(String protocol) {
         return failures.remove(protocol) != null;
     }
 
-    /** Name of the transport that the group runs on, or on which this node looks for it. */
+    /** Returns the name of the transport that the group runs on, or on which this node searches for the group. */
     public String transport() {
         return transport;
     }
 
-    /** The next incarnation looks for the group on this transport. */
+    /** Sets the transport on which the next incarnation searches for the group. */
     public void setTransport(String other) {
         if (!transport.equals(other)) {
             LOG.info("group={} transport={} previous={}", name, other, transport);
@@ -289,7 +298,9 @@ public final class GroupStatus {
         transport = other;
     }
 
-    /** The members of the view are reached over another transport from now on. */
+    /**
+     * Records that the group has moved to another transport. The view has the same members, with their new addresses.
+     */
     public void moved(View same, String over) {
         setTransport(over);
         view = same;
@@ -300,7 +311,7 @@ public final class GroupStatus {
         callbacks.execute(() -> listeners.view(next));
     }
 
-    /** This node is in this state, for this reason. The reason is empty if the state is {@link State#ACTIVE}. */
+    /** Sets this node's state and the reason for it. The reason is empty if the state is {@link State#ACTIVE}. */
     public void state(State state, String why) {
         String failure = protocolFailure.map(ProtocolFailure::message).orElse("");
         List<Condition> unavailable = Stream.of(
@@ -339,8 +350,8 @@ public final class GroupStatus {
     }
 
     /**
-     * A round of the search has failed for a reason that needs an operator. Logs a warning if that persists, once a
-     * minute.
+     * Records that a round of the search has failed for a reason that needs an operator. If that persists, logs a
+     * warning once a minute.
      */
     public void misconfigured(String why, long nowNanos) {
         if (warningDueNanos.isEmpty()) {
@@ -351,12 +362,18 @@ public final class GroupStatus {
         }
     }
 
-    /** The group's rescue files that are in the data directory now. Any thread. */
+    /**
+     * Sets the list of the group's rescue files that are currently in the data directory. May be called from any
+     * thread.
+     */
     public void rescueFiles(List<Path> present) {
         rescueFiles = present;
     }
 
-    /** Why a rescue file can't be written; empty if none is waiting. Any thread. */
+    /**
+     * Sets the reason why a rescue file can't be written, or clears it if no file is pending. May be called from any
+     * thread.
+     */
     public void rescueFails(Optional<String> why) {
         rescueFailure = why.map(text -> new Condition(Condition.Kind.DISK_FAILING, text));
     }
@@ -374,7 +391,7 @@ public final class GroupStatus {
         callbacks.execute(() -> listeners.each(l -> l.onSuspicion(member, suspected, why)));
     }
 
-    /** The protocol's statistics: reported when it begins, and about once a second. */
+    /** Stores the protocol's statistics. Called when the protocol starts, and about once a second. */
     public void statistics(Statistics ofProtocol) {
         protocolStatistics = ofProtocol;
     }

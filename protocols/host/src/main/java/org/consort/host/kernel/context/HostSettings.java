@@ -16,18 +16,19 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.Settings;
 
 /**
- * The host's own settings of one group, checked. {@code docs/reference/configuration.md} explains each.
+ * The validated settings of one group that the host itself uses, as opposed to the settings of protocols and models.
+ * {@code docs/reference/configuration.md} explains each setting.
  *
- * @param timing times, in nanoseconds
- * @param bounds sizes, in bytes
- * @param policy who may form the next view, for a bootstrap node
- * @param staticMembers the configured set of {@link View.Policy#STATIC}
+ * @param timing the timeouts and intervals, in nanoseconds
+ * @param bounds the size limits, in bytes
+ * @param policy which members may form the next view; it takes effect only if this node bootstraps the group
+ * @param staticMembers the configured members for {@link View.Policy#STATIC}
  * @param bootstrap when this node may bootstrap the group
- * @param bootstrapQuorum how many nodes must have met before one bootstraps the group, where seeds are looked up; else
- *     0
- * @param abstractions names of the group's models; empty for all that are installed
+ * @param bootstrapQuorum if seeds are looked up, how many nodes must have found each other before one bootstraps the
+ *     group; otherwise 0
+ * @param abstractions the names of the group's models; empty for all installed models
  * @param directInline whether direct messages are delivered on the group's thread
- * @param security what protects the group's links
+ * @param security the protection of the group's links
  */
 public record HostSettings(
         Timing timing,
@@ -81,7 +82,7 @@ public record HostSettings(
             "direct.inline",
             "workers");
 
-    /** The former names of settings, with their present names. */
+    /** Maps the former names of renamed settings to their current names. */
     private static final Map<String, String> RENAMED = Map.of(
             "found", "bootstrap",
             "found.delay.ms", "bootstrap.delay.ms",
@@ -90,15 +91,20 @@ public record HostSettings(
 
     /** When a node may bootstrap a group. */
     public enum Bootstrap {
-        /** If it is its own first seed, or has no seeds, and no other seed may have the group. */
+        /**
+         * The node may bootstrap the group if it is its own first seed or has no seeds, and the group can't be running
+         * at any other seed.
+         */
         AUTO,
-        /** Whenever no seed leads to the group, even if one is silent. */
+        /**
+         * The node may bootstrap the group whenever it finds no member at its seeds, even if a seed does not answer.
+         */
         ALWAYS,
-        /** Never. */
+        /** The node never bootstraps the group, and only joins it. */
         NEVER
     }
 
-    /** Times, in nanoseconds. */
+    /** The host's timeouts and intervals, in nanoseconds. */
     public record Timing(
             long suspicionNanos,
             long responseNanos,
@@ -115,9 +121,10 @@ public record HostSettings(
             long replaceNanos) {
 
         /**
-         * The longest time between two ticks of an idle member. Leases rely on a heartbeat in each quarter of the
-         * suspicion timeout. And it takes two ticks to miss the first seed, which has to be dialled before a new
-         * process there bootstraps a second group. Statistics and reports of stalls need two ticks per second.
+         * Returns the longest time between two ticks of an idle member. Three things limit it. Leases rely on a
+         * heartbeat in each quarter of the suspicion timeout. It takes two ticks to notice that the first seed is gone,
+         * and that seed must be dialled before a new process there bootstraps a second group. Statistics and reports of
+         * stalls need two ticks per second.
          */
         public long idleLimitNanos() {
             return Math.min(
@@ -126,10 +133,13 @@ public record HostSettings(
         }
     }
 
-    /** A limit that follows a share of the memory budget, within a range. A setting narrows the range to one value. */
+    /**
+     * A size limit that is derived from a share of the current memory budget, and clamped to a range. An explicit
+     * setting narrows the range to a single value.
+     */
     public record Limit(MemoryShare share, long minBytes, long maxBytes) {
 
-        /** The limit at this moment. */
+        /** Returns the limit for the current memory budget. */
         public long bytes(NodeMemory.GroupMemory memory) {
             return Math.max(minBytes, Math.min(maxBytes, share.of(memory.bytes())));
         }
@@ -140,7 +150,7 @@ public record HostSettings(
         }
     }
 
-    /** Sizes, in bytes, and the number of worker threads. */
+    /** The host's size limits in bytes, and the number of worker threads. */
     public record Bounds(
             Limit submissions,
             long messageBytes,
@@ -156,7 +166,7 @@ public record HostSettings(
     /**
      * Reads and checks a group's settings.
      *
-     * @param prefixes protocols and models whose settings may be among them
+     * @param prefixes the names of the protocols and models whose settings the group may also have
      * @throws IllegalArgumentException for an unknown or invalid setting
      */
     public static HostSettings of(GroupSettings group, Collection<String> prefixes) {
@@ -200,7 +210,10 @@ public record HostSettings(
                 security);
     }
 
-    /** A group keeps these names for its whole life, so a mistake must be caught before the group is bootstrapped. */
+    /**
+     * Reads and validates {@code static.members}. A group keeps these names for its whole life, so a mistake must be
+     * caught before the group is bootstrapped.
+     */
     private static List<String> staticMembers(Settings settings, GroupSettings group, View.Policy policy) {
         List<String> names = Settings.items(settings.text("static.members", ""));
         if ((policy == View.Policy.STATIC) == names.isEmpty()) {
@@ -223,8 +236,8 @@ public record HostSettings(
     }
 
     /**
-     * A warning if this node is configured with a policy that the group does not have; otherwise empty. A node with the
-     * default policy accepts any.
+     * Returns a warning if this node is configured with a different policy than the group has, and otherwise an empty
+     * string. A node with the default policy accepts any policy.
      */
     public String policyWarning(View view) {
         if (policy == View.Policy.MAJORITY
@@ -263,13 +276,14 @@ public record HostSettings(
         return quorum;
     }
 
-    /** Delays a node that is excluded or ejected repeatedly. */
+    /** Creates the back-off that delays the rejoin of a node that is excluded or ejected repeatedly. */
     public RejoinBackoff rejoinBackoff() {
         return new RejoinBackoff(timing.backoffNanos(), MAX_BACKOFF_FACTOR * timing.backoffNanos());
     }
 
     /**
-     * How long a module may be missing while its bundle is updated; 0 if the node is to leave its groups immediately.
+     * Returns how long a module may be missing while its bundle is updated, or 0 if the node is to leave its groups
+     * immediately.
      */
     public long replaceNanos() {
         return timing.replaceNanos();
@@ -300,7 +314,10 @@ public record HostSettings(
                 settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI);
     }
 
-    /** A higher suspicion timeout implies long pauses, so the default grows with it. */
+    /**
+     * Reads {@code response.timeout.ms}. Its default grows with the suspicion timeout, because a higher suspicion
+     * timeout indicates that long pauses are expected.
+     */
     private static long responseMillis(Settings settings, long suspicion) {
         long usual = Math.max(Math.min(150, suspicion), suspicion * 150 / 2_000);
         long response = settings.number("response.timeout.ms", usual, 10, 600_000);

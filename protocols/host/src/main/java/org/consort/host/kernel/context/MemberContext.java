@@ -25,14 +25,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What every part of a member needs: its identity, thread, clock and phase, and the services of its group. It gives
- * access to no other part. A part receives those that it works with through its constructor.
+ * The context that every component (part) of one incarnation of a member shares: the member's identity, thread, clock
+ * and phase, and the services of its group. It gives no access to other components; each component receives its
+ * collaborators through its constructor.
  *
- * <p>Group's thread, unless a method says otherwise.
+ * <p>Must be used on the group's thread, unless a method is documented otherwise.
  */
 public final class MemberContext {
     private static final Logger LOG = LoggerFactory.getLogger(MemberContext.class);
-    /** Requests that any part may make, and that concern the member as a whole. */
+    /** Operations on the member as a whole, which any of its components may request. */
     public interface Lifecycle {
         /** See {@link MemberContext#finish}. */
         void finish(End end, String why);
@@ -43,7 +44,7 @@ public final class MemberContext {
         /** See {@link MemberContext#statusChanged}. */
         void statusChanged();
 
-        /** A protocol has thrown an exception. */
+        /** Called when a protocol has thrown an exception. */
         void protocolThrew(ProtocolFactory factory, Throwable cause);
     }
 
@@ -63,7 +64,7 @@ public final class MemberContext {
     private String failedAt = "";
     private @Nullable Throwable failure;
 
-    /** @param path the first network path of the member, whose thread it runs on */
+    /** @param path the member's first network path, on whose thread the member starts to run */
     public MemberContext(GroupContext group, MemberId self, NetworkPath path, Lifecycle lifecycle) {
         this.group = group;
         this.introduction = new Member(0, self, Map.of(path.transport, path.address), group.properties());
@@ -75,28 +76,32 @@ public final class MemberContext {
 
     // ---- identity, time and thread
 
-    /** The name of the group. Any thread. */
+    /** Returns the name of the group. May be called from any thread. */
     public String name() {
         return group.requestedSettings().name();
     }
 
-    /** Any thread. */
+    /** Returns this member's identity. May be called from any thread. */
     public MemberId self() {
         return introduction.id();
     }
 
-    /** This node's description of itself for other nodes. */
+    /** Returns the description with which this node introduces itself to other nodes. */
     public Member introduction() {
         return introduction;
     }
 
-    /** The identity under which this member votes in a durable group. Known once the log was read. */
+    /**
+     * Returns the identity under which this member votes in a durable group. It is only valid once the log has been
+     * read.
+     */
     public VoterId voterId() {
         return VoterId.of(introduction);
     }
 
     /**
-     * This node's disk has an identity already. Called before the node introduces itself to anybody.
+     * Adopts the identity that this node's disk already has. Called before the node introduces itself to any other
+     * node.
      *
      * @param opener see {@link RecoveryNotes#logOpener}
      */
@@ -107,12 +112,12 @@ public final class MemberContext {
         introduction = new Member(0, self(), introduction.addresses(), properties);
     }
 
-    /** Monotonic time in nanoseconds. Any thread. */
+    /** Returns the monotonic time in nanoseconds. May be called from any thread. */
     public long now() {
         return executor.nowNanos();
     }
 
-    /** All calls of protocols go through it. */
+    /** Returns the guard through which all calls to protocols are made. */
     public ProtocolGuard guard() {
         return guard;
     }
@@ -121,7 +126,7 @@ public final class MemberContext {
         return executor;
     }
 
-    /** Runs a task on the group's thread, unless this member has ended by then. Any thread. */
+    /** Runs a task on the group's thread, unless this member has ended by then. May be called from any thread. */
     public void execute(Runnable task) {
         if (phase == Phase.ENDED) {
             return;
@@ -137,7 +142,7 @@ public final class MemberContext {
         }
     }
 
-    /** Has the group's thread run a duty cycle soon. Any thread. */
+    /** Makes the group's thread run a duty cycle soon. May be called from any thread. */
     public void wakeUp() {
         try {
             executor.wake();
@@ -146,7 +151,10 @@ public final class MemberContext {
         }
     }
 
-    /** Runs a task. If it throws, this member {@linkplain #fail fails}, and the thread continues. */
+    /**
+     * Runs a task. If the task throws, this member {@linkplain #fail fails}, but the exception does not reach the
+     * thread.
+     */
     public void guarded(String what, Runnable task) {
         markActive();
         try {
@@ -162,7 +170,7 @@ public final class MemberContext {
         }
     }
 
-    /** Ends this member because of an exception, and logs it. Does not throw. */
+    /** Logs an exception, and ends this member because of it. Never throws. */
     public void fail(String what, Throwable cause) {
         failedAt = what;
         failure = cause;
@@ -170,7 +178,7 @@ public final class MemberContext {
             LOG.error("CONSORT-H104 group={} member={} failed to handle {}", name(), self(), what, cause);
             finish(End.FAILED, what + " could not be handled: " + cause);
         } catch (OutOfMemoryError again) {
-            // Another thread may be filling the heap. The next event tries again.
+            // Another thread may be filling the heap. The attempt to end the member is repeated at the next event.
         } catch (Exception | Error second) {
             failure = null;
             LOG.error("CONSORT-H107 group={} member={} failed to shut down cleanly", name(), self(), second);
@@ -178,8 +186,8 @@ public final class MemberContext {
     }
 
     /**
-     * If this member has had no memory to end after a failure, tries again and returns true. Its state may be broken,
-     * so it must handle no event.
+     * Tries again to end this member if an earlier attempt after a failure ran out of memory, and returns true in that
+     * case. The member's state may be broken, so the caller must then not handle its event.
      */
     public boolean retriesFailure() {
         Throwable cause = failure;
@@ -190,12 +198,12 @@ public final class MemberContext {
         return true;
     }
 
-    /** Something has happened that is not the routine of an idle group. */
+    /** Records activity beyond the routine work of an idle group, so that the member is not treated as idle. */
     public void markActive() {
         isActive = true;
     }
 
-    /** Whether {@link #markActive} was called since the last call of this. */
+    /** Returns true if {@link #markActive} was called since the last call of this method, and resets the flag. */
     public boolean takeActive() {
         boolean was = isActive;
         isActive = false;
@@ -204,28 +212,30 @@ public final class MemberContext {
 
     // ---- the phase
 
-    /** Any thread. */
+    /** Returns the member's current phase. May be called from any thread. */
     public Phase phase() {
         return phase;
     }
 
-    /** Whether the member has yet to enter its first view. Any thread. */
+    /**
+     * Returns true if the member has not entered its first view yet, and has not ended. May be called from any thread.
+     */
     public boolean isJoining() {
         Phase now = phase;
         return now != Phase.SERVING && now != Phase.ENDED;
     }
 
-    /** Whether the member is in the view. Any thread. */
+    /** Returns true if the member is in the view. May be called from any thread. */
     public boolean isServing() {
         return phase == Phase.SERVING;
     }
 
-    /** Any thread. */
+    /** Returns true if the member has ended. May be called from any thread. */
     public boolean hasEnded() {
         return phase == Phase.ENDED;
     }
 
-    /** The member enters the next phase, unless it has ended meanwhile. */
+    /** Moves the member to the given phase, unless the member has ended meanwhile. */
     public void enter(Phase next) {
         if (!hasEnded()) {
             if (!phase.leadsTo(next)) {
@@ -235,27 +245,33 @@ public final class MemberContext {
         }
     }
 
-    /** Completes when this member has ended and its state machines have stopped. */
+    /** Returns a future that completes when this member has ended and its state machines have stopped. */
     public CompletableFuture<Void> over() {
         return over;
     }
 
-    /** Ends this member. The group decides by {@code end} whether another incarnation follows. */
+    /** Ends this member. The cause {@code end} determines whether the group starts another incarnation. */
     public void finish(End end, String why) {
         lifecycle.finish(end, why);
     }
 
-    /** Removes a member whose state can't be trusted: this one, or another one of the view. */
+    /**
+     * Removes a member whose state can't be trusted from the group. That may be this member, or another member of the
+     * view.
+     */
     public void eject(MemberId member, String why) {
         lifecycle.eject(member, why);
     }
 
-    /** Set as soon as a model ejects this member, even if the member ends before it can react. Any thread. */
+    /**
+     * Returns the flag that is set as soon as a model ejects this member, even if the member ends before it can react
+     * to the ejection. May be called from any thread.
+     */
     public AtomicBoolean distrusted() {
         return distrusted;
     }
 
-    /** The user has asked this member to leave. */
+    /** Records that the user has asked this member to leave. */
     public void requestLeave() {
         leaveRequested = true;
     }
@@ -264,28 +280,28 @@ public final class MemberContext {
         return leaveRequested;
     }
 
-    /** This member was ejected and begins to leave, or stays after all. */
+    /** Records that this member was ejected, and whether it is now leaving or stays after all. */
     public void ejected(boolean leaves, String why) {
         ejected = leaves;
         ejection = why;
     }
 
-    /** True while this member is leaving because it was ejected. */
+    /** Returns true while this member is leaving because it was ejected. */
     public boolean isEjected() {
         return ejected;
     }
 
-    /** Why this member was last ejected. */
+    /** Returns the reason why this member was last ejected. */
     public String ejection() {
         return ejection;
     }
 
-    /** Whether this member is about to leave, by request or because it was ejected. */
+    /** Returns true if this member is about to leave, at the user's request or because it was ejected. */
     public boolean isLeaving() {
         return leaveRequested || ejected;
     }
 
-    /** Whether this member is in the view and is not about to leave. */
+    /** Returns true if this member is in the view and is not about to leave. */
     public boolean isStaying() {
         return phase == Phase.SERVING && !isLeaving();
     }
@@ -297,7 +313,7 @@ public final class MemberContext {
         status().state(Group.State.JOINING, why);
     }
 
-    /** Where a part reports a problem that it has found. */
+    /** Returns the registry in which the member's components raise status conditions. */
     public Conditions conditions() {
         return conditions;
     }
@@ -309,7 +325,7 @@ public final class MemberContext {
         }
     }
 
-    /** A reason to be blocked has changed: the member reports its state again. */
+    /** Makes the member recompute and report its state. Called when a reason for being blocked may have changed. */
     public void statusChanged() {
         lifecycle.statusChanged();
     }

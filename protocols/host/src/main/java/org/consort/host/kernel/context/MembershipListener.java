@@ -4,37 +4,37 @@ import java.util.List;
 import org.consort.View;
 
 /**
- * Receives the changes of this member's view and epoch, after they were applied to the group's state. Group's thread.
- * Listeners are called in the order in which they subscribed.
+ * Is notified of the changes of this member's view and epoch, after they were applied to the group's state. Listeners
+ * are called on the group's thread, in the order in which they subscribed.
  */
 public interface MembershipListener {
 
-    /** Why another epoch began. */
+    /** The reason why a new epoch has begun. */
     enum Cause {
-        /** The members voted for a stack on the same network path. */
+        /** The members have voted for a new stack that keeps the network path. */
         VOTED,
-        /** The members voted for a stack on another network path. */
+        /** The members have voted for a new stack on another network path. */
         MIGRATED,
-        /** This member continues alone, in a new view, without a vote. */
+        /** The group was forced, and this member continues alone in a new view, without a vote. */
         FORCED
     }
 
-    /** This node has caught up with the log, and asks its sponsor to admit it. */
+    /** Called when this node has caught up with the log, and is about to ask its sponsor to admit it. */
     default void caughtUp() {}
 
-    /** This member is in its first view, and its protocol has started. */
+    /** Called when this member has entered its first view, and its protocol has started. */
     default void joined(View view) {}
 
     /**
-     * The protocol has installed another view.
+     * Called when the protocol has installed a new view.
      *
      * @param lost names of the members of {@code before} that were removed without having asked to leave
      */
     default void viewInstalled(View view, View before, List<String> lost) {}
 
-    /** The protocol of the next epoch has started in this view. */
+    /** Called when the protocol of the next epoch has started in the given view. */
     default void epochBegan(View view, Cause cause) {}
 
-    /** The next version of the protocol has replaced its stand-in, in the same epoch. */
+    /** Called when a new version of the protocol has replaced its stand-in, within the same epoch. */
     default void protocolReplaced(View view) {}
 }

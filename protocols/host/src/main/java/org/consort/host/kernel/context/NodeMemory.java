@@ -16,24 +16,27 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.model.MemoryBudget;
 
 /**
- * Divides a node's heap among its groups. For buffers, each group gets an equal part. The share for state goes to
- * whichever model uses it first. Every member holds what one member submits, so a group is limited by its smallest
- * member.
+ * Divides a node's heap among its groups, and derives their memory limits. For buffers, each group gets an equal part.
+ * The share for replicated state is common to all models, first come, first served. Every member has to hold whatever
+ * any member submits, so a group's limits are those of its smallest member.
  *
- * <p>Thread-safe. Each change computes the limits again, so that reading one needs no lock.
+ * <p>Thread-safe. Each change recomputes the limits, so that reading a limit needs no lock.
  */
 public final class NodeMemory {
 
     /**
-     * The member property with the maximum heap in bytes. The others rely on it until the member's first report
-     * arrives.
+     * The name of the member property that holds the maximum heap in bytes. The other members rely on it until the
+     * member's first report arrives.
      */
     public static final String HEAP_PROPERTY = "consort.heap";
 
-    /** Such a message takes no more memory than the window that each sender has anyway. */
+    /**
+     * The lower bound for the message size limit. A message of this size takes no more memory than the window that each
+     * sender has anyway.
+     */
     private static final long MIN_MESSAGE_BYTES = 1 << 20;
 
-    /** Smaller changes of a state are not worth the lock. */
+    /** Changes of a state's size below this amount are ignored, because they are not worth taking the lock. */
     private static final long PRECISION_BYTES = 64 << 10;
 
     private static final String FULL = "the store is at least 90 %% full, and the heap of %s limits it."
@@ -51,7 +54,7 @@ public final class NodeMemory {
         this.heapBytes = heapBytes;
     }
 
-    /** Adds a group, until it is closed. */
+    /** Adds a group, and returns its part of the budget. The group counts until that part is closed. */
     public synchronized GroupMemory open() {
         GroupMemory group = new GroupMemory();
         groups.add(group);
@@ -104,7 +107,7 @@ public final class NodeMemory {
 
         private GroupMemory() {}
 
-        /** This node's memory capacity for the group. */
+        /** Returns this node's memory capacity for the group. */
         public Capacity own() {
             return own;
         }
@@ -114,43 +117,56 @@ public final class NodeMemory {
             return smallest.groupBytes();
         }
 
-        /** The largest message that all members can send at once. A receiver holds one incomplete message of each. */
+        /**
+         * Returns the size of the largest message that all members could send at the same time. A receiver holds one
+         * incomplete message from each member.
+         */
         public long messageBytes() {
             return messageBytes;
         }
 
         /**
-         * How much this member may have in flight in large messages. Less in large groups, because it all arrives at
-         * every member.
+         * Returns how many bytes of large messages this member may have in flight. The limit is lower in large groups,
+         * because every member receives the messages of all members.
          */
         public long outgoingBytes() {
             return outgoingBytes;
         }
 
-        /** Whether this group's open snapshots have no room for more overwritten state. */
+        /**
+         * Returns true if this group has open snapshots, and there is no memory left for the old state that they have
+         * to retain.
+         */
         public boolean areSnapshotsFull() {
             return snapshotBytes.get() > 0 && allSnapshotBytes.get() > snapshotLimitBytes;
         }
 
-        /** Names the node that limits a full or nearly full store; empty if there is room. */
+        /**
+         * Returns a warning that names the node whose heap limits a full or nearly full store, or an empty string if
+         * there is enough room.
+         */
         public String warning() {
             return warning;
         }
 
-        /** Present if a joiner would lower the limit for the state so far that the store is nearly full. */
+        /**
+         * Returns the reason for refusing a joiner whose small heap would lower the state limit so far that the store
+         * is nearly full, or empty if the joiner is acceptable.
+         */
         public Optional<String> refusal(Member joiner) {
             long limitBytes = MemoryShare.STATE.of(heapOf(joiner));
-            // With the same -Xmx, the serial collector reports 3 % less than G1.
+            // A difference of 5 % is tolerated, because with the same -Xmx, the serial collector reports 3 % less heap
+            // than G1.
             return limitBytes < smallest.stateBytes() / 20 * 19 && isNearlyFull(usedBytes(), limitBytes)
                     ? Optional.of(TOO_SMALL)
                     : Optional.empty();
         }
 
         /**
-         * The budget of the model in this slot.
+         * Returns the memory budget of the model in the given slot.
          *
-         * @param hasOwnLimit whether a setting limits its state. That state then takes nothing from the share of the
-         *     others
+         * @param hasOwnLimit whether a setting limits the model's state. That state then does not count towards the
+         *     share of the other models
          */
         public MemoryBudget model(int slot, boolean hasOwnLimit) {
             synchronized (NodeMemory.this) {
@@ -162,8 +178,8 @@ public final class NodeMemory {
         }
 
         /**
-         * Follows the group's members. A voter that is away still counts, because it has to hold the state when it
-         * returns.
+         * Updates the set of members whose capacities limit the group. An absent voter still counts, because it has to
+         * hold the state when it returns.
          */
         public void follow(View view, Collection<VoterId> voters) {
             changeOthers(() -> {
@@ -180,14 +196,14 @@ public final class NodeMemory {
             });
         }
 
-        /** A member has reported its memory capacity. */
+        /** Records the memory capacity that another member has reported. */
         public void reported(String member, Capacity capacity) {
             changeOthers(() -> others.replace(member, capacity));
         }
 
         /**
-         * The other members limit only this group. They report every second, so this must not take longer with more
-         * groups.
+         * Applies a change of the other members' capacities, and recomputes only this group's limits. Members report
+         * every second, so the cost must not grow with the number of groups.
          */
         private void changeOthers(Runnable change) {
             synchronized (NodeMemory.this) {
@@ -196,12 +212,12 @@ public final class NodeMemory {
             }
         }
 
-        /** Returns the group's memory to the other groups. */
+        /** Removes this group, so that its part of the memory becomes available to the other groups. */
         public void close() {
             change(() -> groups.remove(this));
         }
 
-        /** The size of the group's state, as its models report it. */
+        /** Returns the size of the group's state, as its models report it. */
         public long usedBytes() {
             synchronized (NodeMemory.this) {
                 return models.values().stream()
@@ -219,7 +235,10 @@ public final class NodeMemory {
             }
         }
 
-        /** What counts towards the share for state. */
+        /**
+         * Returns the size of the state that counts towards the node's share for state. It excludes models that have
+         * their own limit.
+         */
         private long stateBytes() {
             long sum = 0;
             for (ModelMemory model : models.values()) {

@@ -1,24 +1,27 @@
 package org.consort.host.kernel.context;
 
 /**
- * Where a member is in its life. The member has one role in each phase. {@code docs/internals/host.md} has the diagram.
+ * The phases in the life cycle of a member. In each phase, the member has one role that handles its events.
+ * {@code docs/internals/host.md} has the diagram.
  */
 public enum Phase {
-    /** It reads its files, and restores the models from its log if it has one. */
+    /** The member reads its files, and restores the models from its log if it has one. */
     READING,
-    /** It has no log, and looks for the group. */
+    /** The member has no log, and searches for the group. */
     SEARCHING,
-    /** A sponsor sends it the group's state. */
+    /** The member receives the group's state from a sponsor. */
     RECEIVING,
-    /** It follows or campaigns with its log, and is not in the view yet. */
+    /** The member takes part in the protocol with its log, as a follower or a candidate, but is not in the view yet. */
     RECOVERING,
-    /** It receives a state that replaces its log, or that begins the log that it has agreed to keep. */
+    /**
+     * The member receives a state that replaces its log, or with which it begins the log that it has agreed to create.
+     */
     REPLACING,
-    /** It is in the view. */
+    /** The member is in the view. */
     SERVING,
     ENDED;
 
-    /** Whether a member may go from this phase to that one. */
+    /** Returns true if a member may move from this phase to the given phase. */
     public boolean leadsTo(Phase next) {
         return switch (this) {
             case READING -> next == SEARCHING || next == RECOVERING || next == ENDED;

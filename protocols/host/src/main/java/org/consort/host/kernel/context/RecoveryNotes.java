@@ -10,12 +10,15 @@ import org.consort.host.base.wire.CrashReport;
 import org.consort.spi.Timelines;
 
 /**
- * What the incarnations of this node's member pass on about the group, and about the log that this node may have on
- * disk. Group's thread.
+ * The information that each incarnation of this node's member passes on to the next: about the group, and about the log
+ * that this node may have on disk. Used on the group's thread.
  */
 public final class RecoveryNotes {
 
-    /** The property of a member that has its {@link #logOpener}. Without it, the member itself is the opener. */
+    /**
+     * The name of the member property that holds the member's {@link #logOpener}. If it is absent, the member's own
+     * incarnation has opened the log.
+     */
     public static final String OPENER_PROPERTY = "consort.opener";
 
     private volatile long logOpener;
@@ -33,14 +36,14 @@ public final class RecoveryNotes {
     private volatile boolean isRedirected;
     private volatile boolean isDistrusted;
 
-    /** The next incarnation has to be greater than this one, whatever the clock says. */
+    /** Records an incarnation number that the next incarnation must exceed, regardless of the clock. */
     public void noteIncarnation(long incarnation) {
         latestIncarnation = Math.max(latestIncarnation, incarnation);
     }
 
     /**
-     * This node's files say that an incarnation was in this timeline last. A timeline from far beyond its time was
-     * drawn at random.
+     * Records the timeline that an earlier incarnation was last on, according to this node's files. A timeline whose
+     * timestamp is far later than that incarnation's was chosen at random, and is ignored.
      */
     public void noteTimeline(long timeline, long incarnation) {
         boolean isPlausible =
@@ -49,8 +52,9 @@ public final class RecoveryNotes {
     }
 
     /**
-     * The timeline of a group that this node bootstraps. Fencing tokens start from a timeline's time. So if the clock
-     * was set back to before the last timeline, the new one begins well after that timeline.
+     * Returns the timeline for a group that this node bootstraps. Fencing tokens start from a timeline's timestamp. So
+     * if the clock was set back to before the last timeline, the new timeline gets a timestamp well after that of the
+     * last timeline.
      */
     public long bootstrapTimeline(long timeBasedId) {
         long behindMillis = Timelines.startMillis(lastTimeline) - Timelines.startMillis(timeBasedId);
@@ -59,22 +63,25 @@ public final class RecoveryNotes {
                 : Timelines.sibling(0, timeBasedId + (behindMillis << Short.SIZE) + TIMELINE_MARGIN);
     }
 
-    /** Whether an operator has left a backup on disk, from which this node is to bootstrap the group. */
+    /** Returns true if an operator has placed a backup on disk, from which this node is to bootstrap the group. */
     public boolean hasBackup() {
         return hasBackup;
     }
 
-    /** Any thread. */
+    /** Records whether there is a backup on disk to bootstrap from. May be called from any thread. */
     public void hasBackup(boolean so) {
         hasBackup = so;
     }
 
-    /** The greatest incarnation of this node that others, or its files, know of. */
+    /** Returns the greatest incarnation number of this node that other nodes, or its own files, have recorded. */
     public long latestIncarnation() {
         return latestIncarnation;
     }
 
-    /** What the other members need to know about an earlier incarnation of this node's member. */
+    /**
+     * Stores the crash report of an earlier incarnation of this node's member, so that later incarnations can announce
+     * it.
+     */
     public void ended(CrashReport report) {
         reports.removeIf(known -> known.member().equals(report.member()));
         reports.addFirst(report);
@@ -84,8 +91,8 @@ public final class RecoveryNotes {
     }
 
     /**
-     * Like {@link #ended}, for a report that was read from disk. If that incarnation ran in this process, its report in
-     * memory is more complete.
+     * Like {@link #ended}, for a report that was read from disk. It does not replace a report in memory, which is more
+     * complete if that incarnation ran in this process.
      */
     public void endedOnDisk(CrashReport report) {
         if (reports.stream().noneMatch(known -> known.member().equals(report.member()))) {
@@ -93,28 +100,32 @@ public final class RecoveryNotes {
         }
     }
 
-    /** The crash reports of the last few incarnations. */
+    /** Returns the crash reports of the last few incarnations. */
     public List<CrashReport> reports() {
         return List.copyOf(reports);
     }
 
     /**
-     * This node was in the group with these others when its last incarnation ended, or the group continued with them;
-     * none when it is a member again. If it knows that it has not been in the group yet, it names only itself.
+     * Records the nodes that may have the group's state: the other members when this node's last incarnation ended, or
+     * the nodes that the group continued with. The set is empty once this node is a member again. If this node is
+     * certain that it has never been in the group, the set has only its own name.
      */
     public void wasWith(Collection<String> names) {
         others = Set.copyOf(names);
     }
 
     /**
-     * The nodes that may still have the group's state. This node must not bootstrap the group again until each of them
-     * has answered that it has none.
+     * Returns the nodes that may still have the group's state. This node must not bootstrap the group again until each
+     * of them has answered that it has no state.
      */
     public Set<String> others() {
         return others;
     }
 
-    /** Records whether this node has forgotten who may have the group's state. */
+    /**
+     * Records whether this node has lost its last view, and with it the names of the nodes that may have the group's
+     * state.
+     */
     public void lastViewLost(boolean so) {
         isLastViewLost = so;
     }
@@ -125,7 +136,7 @@ public final class RecoveryNotes {
 
     /**
      * Records whether this node's log should be replaced with a member's state, for example because a model has ejected
-     * it.
+     * this node.
      */
     public void distrust(boolean so) {
         isDistrusted = so;
@@ -135,12 +146,15 @@ public final class RecoveryNotes {
         return isDistrusted;
     }
 
-    /** The next incarnation looks for the group on another transport, whichever one its log names. */
+    /**
+     * Records that the next incarnation has to search for the group on another transport, regardless of the transport
+     * that its log names.
+     */
     public void redirected() {
         isRedirected = true;
     }
 
-    /** Whether {@link #redirected} was called since the last call of this. */
+    /** Returns true if {@link #redirected} was called since the last call of this method, and resets the flag. */
     public boolean takeRedirected() {
         boolean was = isRedirected;
         isRedirected = false;
@@ -148,8 +162,8 @@ public final class RecoveryNotes {
     }
 
     /**
-     * Returns the first incarnation of this process that has used the present log. Unlike the incarnation, it changes
-     * with a restart, but not with a rejoin.
+     * Returns the first incarnation of this process that has used the present log. Unlike the current incarnation
+     * number, this value changes only with a restart of the process, and not with a rejoin.
      *
      * @param hasLog whether the present incarnation has found a log
      */

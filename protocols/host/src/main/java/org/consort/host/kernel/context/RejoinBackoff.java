@@ -5,9 +5,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes a member that keeps leaving and rejoining wait longer each time before it is admitted again. The first rejoin
- * is immediate, then the wait doubles. Each period of five times the first wait that it stays in the view cancels one
- * failure. The history is dropped after a quiet time of ten times the longest wait.
+ * An exponential back-off that makes a member which keeps dropping out and rejoining wait longer each time before it is
+ * admitted again. The first rejoin is immediate, and the wait then doubles. For each period of five times the initial
+ * wait that the member stays in the view, one failure is forgiven. A member's history is dropped after ten times the
+ * longest wait without a failure.
  */
 public final class RejoinBackoff {
 
@@ -15,7 +16,11 @@ public final class RejoinBackoff {
 
     private static final long STABLE_FACTOR = 5;
 
-    /** @param returnNanos when the member came back; {@link Long#MAX_VALUE} if it has not */
+    /**
+     * The failure history of one member.
+     *
+     * @param returnNanos when the member was back in the view; {@link Long#MAX_VALUE} if it has not returned
+     */
     private record Failure(int times, long atNanos, long returnNanos) {}
 
     private final Map<String, Failure> failures = new HashMap<>();
@@ -28,7 +33,7 @@ public final class RejoinBackoff {
         this.longestWaitNanos = longestWaitNanos;
     }
 
-    /** A member has left a view, and not voluntarily. */
+    /** Records that a member was removed from the view involuntarily. */
     public void recordFailure(String name, long nowNanos) {
         Failure last = failures.get(name);
         int times = last == null || isExpired(last, nowNanos)
@@ -44,7 +49,7 @@ public final class RejoinBackoff {
         }
     }
 
-    /** A member of this name is in the view. */
+    /** Records that a member with the given name is in the view, so that its stable time starts to count. */
     public void recordReturn(String name, long nowNanos) {
         failures.computeIfPresent(
                 name,
@@ -56,7 +61,7 @@ public final class RejoinBackoff {
         return (int) Math.min(failure.times(), stayedNanos / Math.max(1, STABLE_FACTOR * firstWaitNanos));
     }
 
-    /** How long a member of this name still has to wait, in nanoseconds; 0 if it may join. */
+    /** Returns how long a member with the given name still has to wait, in nanoseconds, or 0 if it may join now. */
     public long waitNanos(String name, long nowNanos) {
         Failure last = failures.get(name);
         if (last == null || last.times() < 2) {

@@ -12,19 +12,22 @@ import java.util.regex.Pattern;
  */
 public final class SeedSources {
 
-    /** Its groups are the transport prefix, the kind of source, and the rest. */
+    /**
+     * Matches a seed that is looked up. Its capturing groups are the transport prefix, the kind of source, and the
+     * rest.
+     */
     public static final Pattern SOURCE = Pattern.compile("((?:[A-Za-z0-9._+:-]{1,200}@)?)(dns|file):(.+)");
 
     private static final Pattern NAME = Pattern.compile(".+:[0-9]{1,5}");
 
     private SeedSources() {}
 
-    /** Whether some of these seeds are sources that have to be looked up. */
+    /** Returns true if any of the given seeds is a source that has to be looked up. */
     public static boolean looksUp(List<String> seeds) {
         return seeds.stream().anyMatch(seed -> SOURCE.matcher(seed).matches());
     }
 
-    /** What is wrong with one of these seeds. */
+    /** Returns a description of the first invalid seed, or empty if all seeds are valid. */
     public static Optional<String> syntaxError(List<String> seeds) {
         for (String seed : seeds) {
             Matcher source = SOURCE.matcher(seed);

@@ -20,15 +20,15 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.protocol.VotingContext;
 import org.consort.spi.transport.Channel;
 
-/** What a member's protocol instances report to it, and ask of it. */
+/** The callbacks through which a member's protocol instances report events to the member, and request its services. */
 public interface EpochListener {
-    /** Sends a whole frame. */
+    /** Sends a complete frame, including the host's header, over the given network path. */
     Channel.Offer send(MemberId to, NetworkPath path, Frame frame);
 
-    /** A block of the current epoch was delivered. */
+    /** Called when the protocol delivers a block of the current epoch. */
     void deliver(Block block, long firstIndex, long epoch);
 
-    /** A view of the current epoch was installed. */
+    /** Called when the protocol installs a view of the current epoch. */
     void installed(View view);
 
     /** See {@link org.consort.spi.protocol.DurableContext#voters}. */
@@ -43,7 +43,7 @@ public interface EpochListener {
     /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     default void overwritten(Block block, long firstIndex) {}
 
-    /** This member was excluded from the group. */
+    /** Called when the protocol reports that this member was excluded from the group. */
     void excluded(String why);
 
     /** See {@link ProtocolContext#stalled}. */
@@ -52,7 +52,7 @@ public interface EpochListener {
     /** See {@link VotingContext#collected}. */
     void collected(Tally tally);
 
-    /** See {@link ProtocolContext#readable}; of the current epoch. */
+    /** See {@link ProtocolContext#readable}. Called only for the current epoch. */
     void readable(long token);
 
     /** See {@link BypassContext#includes}. */
@@ -74,7 +74,8 @@ public interface EpochListener {
     long logBudgetBytes();
 
     /**
-     * The log on disk for a protocol instance that starts, if it stores records.
+     * Opens the durable log for a protocol instance that is about to start. Returns empty if the instance stores no
+     * records.
      *
      * @param continues whether the records of the previous epoch are still needed
      */
@@ -82,10 +83,10 @@ public interface EpochListener {
         return Optional.empty();
     }
 
-    /** See {@link EngineContext#wakeUp}. Any thread. */
+    /** See {@link EngineContext#wakeUp}. May be called from any thread. */
     default void wakeUp() {}
 
-    /** See {@link EngineContext#createTempDirectory}. Any thread. */
+    /** See {@link EngineContext#createTempDirectory}. May be called from any thread. */
     default Path createTempDirectory() throws IOException {
         throw new IOException("this member has no data directory");
     }

@@ -37,13 +37,13 @@ import org.consort.spi.transport.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The sequence of protocol instances that order one log. Each starts where the one before it was stopped (Lamport,
- * Malkhi, Zhou 2008: stoppable state machines). The old instances keep answering frames, so that slower members can end
- * their epoch too. Group's thread.
+ * Runs the sequence of protocol instances that order one log, one instance per epoch. Each instance starts at the index
+ * where the previous one was stopped (Lamport, Malkhi, Zhou 2008: stoppable state machines). The instances of past
+ * epochs keep answering frames, so that slower members can end these epochs too. Runs on the group's thread.
  */
 public final class Epochs {
 
-    /** One instance and its epoch. */
+    /** One epoch with its protocol instance. It is also the context through which that instance calls the host. */
     private final class Epoch implements HostContext {
         final long number;
         final List<Block> deliveredTooLate = new ArrayList<>();
@@ -241,7 +241,10 @@ public final class Epochs {
     private final Frame frame = new Frame();
     private final List<Epoch> retired = new ArrayList<>();
 
-    /** Closed at the end of the burst: no protocol is called while an entry is being applied. */
+    /**
+     * Prepared instances that are no longer needed. They are closed at the end of the burst, because no protocol may be
+     * called while an entry is being applied.
+     */
     private final Queue<Protocol> dropped = new ArrayDeque<>();
 
     private @Nullable Epoch current;
@@ -257,7 +260,7 @@ public final class Epochs {
         this.guard = guard;
     }
 
-    /** The fixed voters after the last entry that was delivered. */
+    /** Returns the fixed voters as of the last entry that was delivered. */
     public VoterSet voters() {
         return voters;
     }
@@ -270,7 +273,7 @@ public final class Epochs {
         }
     }
 
-    /** Starts this member's first instance. */
+    /** Starts this member's first protocol instance. */
     public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
         dropPrepared();
         Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
@@ -280,9 +283,9 @@ public final class Epochs {
     }
 
     /**
-     * Starts the instance of a node that has a log, and is not a member yet.
+     * Resumes the protocol instance of a node that has a log, and is not a member yet.
      *
-     * @param open passes the records to the instance, and returns its log
+     * @param open passes the log's records to the instance, and returns the log that the instance writes to
      */
     public void restart(
             ResolvedStack stack,
@@ -314,7 +317,7 @@ public final class Epochs {
         }
     }
 
-    /** The index of this member's first view. */
+    /** Returns the log index of this member's first view. */
     public long firstIndex() {
         return firstIndex;
     }
@@ -340,11 +343,12 @@ public final class Epochs {
     }
 
     /**
-     * Creates the instance of the next epoch, idle: any failure then occurs before anything has changed.
+     * Creates the instance of the next epoch without starting it, so that any failure occurs before anything has
+     * changed.
      *
      * @return false if the instance is not {@linkplain EngineProtocol#prepare ready} yet; call again with the same
      *     stack
-     * @throws IOException if it never will be
+     * @throws IOException if the instance will never be ready
      */
     public boolean prepare(ResolvedStack stack, View view, long nowNanos) throws IOException {
         Epoch next = prepared;
@@ -364,12 +368,12 @@ public final class Epochs {
         return isReady;
     }
 
-    /** The stack of the prepared instance, whose bundle may already be stopping. */
+    /** Returns the stack of the prepared instance, if there is one. Its bundle may already be stopping. */
     public Optional<ResolvedStack> prepared() {
         return Optional.ofNullable(prepared).map(epoch -> epoch.stack);
     }
 
-    /** Drops the prepared instance: the next epoch will not start with it. */
+    /** Drops the prepared instance, so that the next epoch will not start with it. */
     public void dropPrepared() {
         Epoch idle = prepared;
         prepared = null;
@@ -385,22 +389,23 @@ public final class Epochs {
     }
 
     /**
-     * The entry that ends the current epoch was delivered: whatever its instance delivers from now on does not count.
-     * Called from within a delivery; {@link #advance} follows when the instance has returned.
+     * Ends the current epoch, so that whatever its instance delivers from now on is ignored. Called from within the
+     * delivery of the epoch's last entry; {@link #advance} follows when the call into the instance has returned.
      */
     public void end() {
         current().ended = true;
     }
 
-    /** True between {@link #end} and {@link #advance}. */
+    /** Returns true between {@link #end} and {@link #advance}. */
     public boolean isEnding() {
         Epoch now = current;
         return now != null && now.ended;
     }
 
     /**
-     * Ends the current epoch and starts the next one after this index, with those blocks of this member that the old
-     * epoch did not count. They keep their identity, so that a block that did count is removed as a duplicate.
+     * Stops the current epoch's instance, and starts the next epoch after the given index. This member's blocks that
+     * the old epoch has not delivered in time are passed to the new instance. They keep their sequence numbers, so that
+     * a block which was delivered after all is removed as a duplicate.
      */
     public void advance(ResolvedStack stack, View view, long lastIndex, long nowNanos) {
         Epoch old = current();
@@ -421,7 +426,8 @@ public final class Epochs {
     }
 
     /**
-     * Creates the instance of the current epoch only now: it starts with the initial state that its stand-in received.
+     * Replaces the stand-in of the current epoch with a real protocol instance, which starts with the initial state
+     * that the stand-in had received.
      */
     public void resume(ResolvedStack stack, View view, long nowNanos) {
         Epoch standing = current();
@@ -433,14 +439,14 @@ public final class Epochs {
         epochStart.pending().forEach(block -> block.slab().release());
     }
 
-    /** Drops a stand-in that was prepared for the next epoch: the protocol is available again. */
+    /** Drops a stand-in that was prepared for the next epoch, because the real protocol is available again. */
     public void dropStandIn() {
         if (prepared != null && prepared.protocol() instanceof ProtocolStandIn.Instance) {
             dropPrepared();
         }
     }
 
-    /** Whether there is a protocol instance of this version, for any epoch. */
+    /** Returns true if an instance of the given protocol version may still exist, for any epoch. */
     public boolean uses(ProtocolFactory factory) {
         return isRunning(factory)
                 || !dropped.isEmpty()
@@ -448,32 +454,36 @@ public final class Epochs {
                 || retired.stream().anyMatch(epoch -> epoch.stack.factory() == factory);
     }
 
-    /** Whether a protocol instance of this version orders the current epoch. */
+    /** Returns true if an instance of the given protocol version orders the current epoch. */
     public boolean isRunning(ProtocolFactory factory) {
         return current != null && current.stack.factory() == factory;
     }
 
-    /** The current instance, if the member is in a view. */
+    /** Returns the instance of the current epoch, or empty if no epoch has started. */
     public Optional<Protocol> protocol() {
         return Optional.ofNullable(current).map(Epoch::protocol);
     }
 
-    /** The current instance; null if there is none. For the hot path. */
+    /**
+     * Returns the instance of the current epoch, or null if there is none. It does not allocate, for use on the hot
+     * path.
+     */
     @Nullable
     public Protocol protocolOrNull() {
         Epoch now = current;
         return now == null ? null : now.protocol;
     }
 
-    /** The current epoch; 0 if there is none. */
+    /** Returns the number of the current epoch, or 0 if there is none. */
     public long number() {
         Epoch now = current;
         return now == null ? 0 : now.number;
     }
 
     /**
-     * The instance that a frame is for. Null if its epoch has not started here or is closed, or if the frame came over
-     * another network path than the epoch's: frames are in order on one path only. For the hot path.
+     * Returns the instance that a frame is for. Returns null if the frame's epoch has not started here or is closed, or
+     * if the frame arrived over a different network path than the epoch's, because frames are ordered only within one
+     * path. Called on the hot path.
      */
     @Nullable
     public Protocol protocolFor(FrameOrigin frame) {
@@ -492,13 +502,13 @@ public final class Epochs {
         return null;
     }
 
-    /** True unless the epoch with this low half has yet to start here. */
+    /** Returns true if the epoch whose number has the given low 32 bits has already started at this member. */
     public boolean hasBegun(int epoch) {
         Epoch now = current;
         return now != null && epoch - (int) now.number <= 0;
     }
 
-    /** Ends the burst in all instances. */
+    /** Flushes all instances at the end of a burst. */
     public void flush(long nowNanos) {
         closeDropped();
         for (Epoch old : retired) {
@@ -510,7 +520,7 @@ public final class Epochs {
         }
     }
 
-    /** Calls the deadlines that are due. */
+    /** Notifies each instance whose deadline has passed. */
     public void onDeadline(long nowNanos) {
         for (Epoch old : retired) {
             if (old.protocol().nextDeadlineNanos() <= nowNanos) {
@@ -523,7 +533,7 @@ public final class Epochs {
         }
     }
 
-    /** When {@link #onDeadline} is to be called. */
+    /** Returns the earliest deadline of all instances, at which {@link #onDeadline} has to be called. */
     public long nextDeadlineNanos() {
         Epoch now = current;
         long next = now == null ? Long.MAX_VALUE : now.protocol().nextDeadlineNanos();
@@ -534,8 +544,8 @@ public final class Epochs {
     }
 
     /**
-     * The link to a member came up or broke on a network path. Notifies all instances that use this path: members that
-     * have yet to end an old epoch need the old ones too.
+     * Notifies all instances that use the given network path that the link to a member has come up or broken. That
+     * includes the instances of past epochs, because members that have not ended those epochs still need them.
      */
     public void link(MemberId peer, NetworkPath path, boolean up, long nowNanos) {
         for (Epoch old : retired) {
@@ -549,8 +559,8 @@ public final class Epochs {
     }
 
     /**
-     * Like {@link #link}, for a path that no longer connects the members of the current view: for instances of past
-     * epochs, if there are any.
+     * Like {@link #link}, for a path that no longer connects the members of the current view. It matters only to the
+     * instances of past epochs, if there are any.
      */
     public void otherLink(MemberId peer, NetworkPath path, boolean up, long nowNanos) {
         if (!retired.isEmpty()) {
@@ -566,7 +576,7 @@ public final class Epochs {
         }
     }
 
-    /** A member is suspected, or no longer. */
+    /** Notifies all instances that a member is suspected, or is no longer suspected. */
     public void suspect(MemberId peer, boolean suspected, long nowNanos) {
         each(protocol -> protocol.suspect(peer, suspected, nowNanos));
     }
@@ -576,27 +586,27 @@ public final class Epochs {
         what.accept(current().protocol());
     }
 
-    /** A member is proven dead. */
+    /** Notifies all instances that a member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
         each(protocol -> protocol.crashed(peer, nowNanos));
     }
 
-    /** A dead member did not take part in any decision without this member. */
+    /** Notifies all instances that a dead member did not take part in any decision without this member. */
     public void diedInContact(MemberId peer, long nowNanos) {
         each(protocol -> protocol.diedInContact(peer, nowNanos));
     }
 
-    /** A dead member never entered the view that lists it. */
+    /** Notifies all instances that a dead member never entered the view that lists it. */
     public void neverEntered(MemberId peer, long nowNanos) {
         each(protocol -> protocol.neverEntered(peer, nowNanos));
     }
 
-    /** How many instances of past epochs run, for members that have not ended theirs. */
+    /** Returns how many instances of past epochs are still running, for members that have not ended those epochs. */
     public int retired() {
         return retired.size();
     }
 
-    /** Closes the instances of past epochs: every member of the view has entered the current one. */
+    /** Closes the instances of past epochs. Called when every member of the view has entered the current epoch. */
     public void closeRetired() {
         retired.forEach(epoch -> epoch.protocol().close());
         retired.clear();

@@ -2,23 +2,26 @@ package org.consort.host.kernel.epochs;
 
 import org.consort.host.base.wire.LogStatus;
 
-/** What the kernel knows of a member's log on disk. Group's thread. */
+/** The status of a member's durable log, as far as the kernel needs it. Used on the group's thread. */
 public interface LogStore {
-    /** Whether the present epoch keeps its log on disk. */
+    /** Returns true if the current epoch keeps its log on disk. */
     boolean isDurable();
 
-    /** Whether a restart would find the present epoch. True if there is no log. */
+    /**
+     * Returns true if the start of the current epoch is on disk, so that a restart would find it, or if there is no
+     * log.
+     */
     boolean hasBegun();
 
-    /** What this member's heartbeats say of its log. */
+    /** Returns the log status that this member reports in its heartbeats. */
     LogStatus status();
 
-    /** How long the last snapshot took to reach the disk; 0 if this member has written none. */
+    /** Returns how long the last snapshot took to reach the disk, or 0 if this member has written none. */
     int snapshotMillis();
 
-    /** Whether the disk fails, or a write is overdue. */
+    /** Returns true if the disk is failing, or a write is overdue. */
     boolean isFailing();
 
-    /** Whether a restart could not hold much more of the log in memory. */
+    /** Returns true if the log has grown so long that a restart could not hold much more of it in memory. */
     boolean isLogTooLong();
 }

@@ -2,9 +2,9 @@ package org.consort.host.kernel.epochs;
 
 import org.consort.spi.Frame;
 
-/** Where the protocol of one durable epoch writes its records. Group's thread. */
+/** The log to which the protocol instance of one durable epoch writes its records. Used on the group's thread. */
 public interface RecordLog {
-    /** The protocol instance has started, and has had no other input yet. */
+    /** Called when the protocol instance has started, before it receives any other input. */
     default void started() {}
 
     /** See {@link org.consort.spi.protocol.DurableContext#store}. */

@@ -21,7 +21,7 @@ import org.consort.spi.protocol.ProtocolFactory;
 /** Checks whether a group could run on a stack at this node, with the protocols that are installed here. */
 public final class StackValidator {
 
-    /** The largest number of wrong letters that still counts as a typing error. */
+    /** The largest edit distance between two protocol names that still counts as a typing error. */
     private static final int MISTYPED = 2;
 
     private static final long MIN_LOG_BYTES = 1 << 20;
@@ -34,14 +34,18 @@ public final class StackValidator {
         this.modules = context.modules();
     }
 
-    /** Resolves a stack, if its protocol is installed here. */
+    /**
+     * Resolves a stack to its protocol factory and settings. Returns empty if the protocol is not installed at this
+     * node.
+     */
     public Optional<ResolvedStack> stack(ProtocolStack of, NetworkPath path) {
         return modules.protocol(of.protocol())
                 .map(f -> new ResolvedStack(f, new Settings("protocol " + of.protocol(), of.settings()), path));
     }
 
     /**
-     * Why a group that runs on one stack in this view can't continue with another one at this node; empty if it can.
+     * Returns the reason why this node can't change from the present stack to the wanted stack in the given view, or
+     * empty if it can.
      *
      * @param hasLog whether this node has a log on disk
      * @param isVoted false if the change is forced, and so is not written to the old log
@@ -53,12 +57,12 @@ public final class StackValidator {
             return Optional.of(notInstalled(wanted.protocol()));
         }
         if (found.get().factory() instanceof ProtocolStandIn && !isSame(found.get(), present)) {
-            // A stand-in can neither validate settings nor say whether they are durable.
+            // A stand-in can neither validate settings nor determine whether they make the stack durable.
             return Optional.of("protocol '" + wanted.protocol() + "' is being replaced there; try again");
         }
         Optional<ProtocolFailure> failure = context.status().failureOf(wanted.protocol());
         if (isVoted && failure.isPresent()) {
-            // The proposal that made it hang may still be open.
+            // A protocol that has failed here is refused, because the proposal that made it hang may still be pending.
             return Optional.of(failure.get().message() + ". Update its bundle, or restart that node");
         }
         try {
@@ -81,7 +85,8 @@ public final class StackValidator {
     }
 
     /**
-     * Checks that a node can keep a log, if a protocol keeps one with these valid settings.
+     * Checks that this node has a permanent data directory, if the given settings make the protocol durable. The
+     * settings must be valid.
      *
      * @throws IllegalArgumentException if the log would be in a temporary directory, which many systems clear when they
      *     boot
@@ -93,7 +98,10 @@ public final class StackValidator {
         }
     }
 
-    /** A durable epoch orders nothing until the state is on disk, not even a change back to memory. */
+    /**
+     * Checks that the disk has room for the first snapshot. A durable epoch orders nothing until the state is on disk,
+     * not even a change back to an in-memory stack.
+     */
     private void checkSpace() {
         DataDirectory data = context.environment().dataDirectory();
         long neededBytes = context.memory().usedBytes() + MIN_LOG_BYTES;
@@ -103,7 +111,10 @@ public final class StackValidator {
         }
     }
 
-    /** An omitted setting returns to its default, which must not delete a log by accident. */
+    /**
+     * Returns true if the next stack keeps the protocol, and explicitly sets a value that makes it run in memory.
+     * Merely omitting a setting resets it to its default, which must not delete a log by accident.
+     */
     private static boolean isExplicit(ResolvedStack next, ResolvedStack present) {
         Map<String, String> withOmitted = new TreeMap<>(present.settings().values());
         withOmitted.putAll(next.settings().values());
@@ -114,8 +125,8 @@ public final class StackValidator {
     }
 
     /**
-     * The stand-in of a protocol that is being updated can't say whether it is durable: the next version stores records
-     * if the previous one did.
+     * Returns true if the given stack keeps the log. That is assumed for the stand-in of a protocol that is being
+     * updated, which can't report whether it is durable: the next version stores records if the previous version did.
      */
     private static boolean keepsLog(ResolvedStack next) {
         return next.isDurable() || next.factory() instanceof ProtocolStandIn;

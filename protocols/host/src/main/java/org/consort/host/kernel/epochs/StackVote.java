@@ -15,25 +15,29 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * The vote on a proposed stack: replicated state, which only log entries change. There is one proposal at a time. It
- * needs the consent of every member of one view, since these members will run the new stack. After a change of the
- * view, all members are asked again.
+ * The replicated state of the vote on a proposed stack, which only log entries change. There is one proposal at a time.
+ * It needs the consent of every member of one view, because these members will run the new stack. After a view change,
+ * all members have to answer again.
  */
 public final class StackVote {
 
-    /** What the log has decided. */
+    /** The outcome of a proposal, as decided by the log. */
     public sealed interface Decision {
-        /** The token of the proposal. */
+        /** Returns the token of the proposal. */
         long token();
 
         /**
-         * The group runs on another stack from the end of this block or view on.
+         * The proposal was accepted. The group runs on the new stack after the block or view that contains the
+         * decision.
          *
          * @param endpoints the members' new addresses by ordinal; empty if they keep their addresses
          */
         public record Change(long token, ProtocolStack stack, Map<Integer, String> endpoints) implements Decision {
 
-            /** The same view, with the addresses at which its members can be dialled now. */
+            /**
+             * Returns the given view with the members' addresses on the new transport, or unchanged if the transport
+             * stays the same.
+             */
             public View moved(View view) {
                 if (endpoints.isEmpty()) {
                     return view;
@@ -56,12 +60,12 @@ public final class StackVote {
             }
         }
 
-        /** Nothing changes. */
+        /** The proposal was refused, and the stack does not change. */
         record Refusal(long token, String why) implements Decision {}
     }
 
     private Optional<StackEntry.Proposal> pending = Optional.empty();
-    /** Name of the member that has proposed it. */
+    /** The name of the member that has made the pending proposal. */
     private String origin = "";
 
     /** The change that all members have agreed to, until it is carried out. */
@@ -70,16 +74,16 @@ public final class StackVote {
     private final Set<Integer> agreed = new TreeSet<>();
     private final Map<Integer, String> endpoints = new TreeMap<>();
 
-    /** The proposal that members have to answer, in the current view. */
+    /** Returns the proposal that the members of the current view have to answer, if any. */
     public Optional<StackEntry.Proposal> pending() {
         return pending;
     }
 
     /**
-     * A proposal was delivered.
+     * Applies a proposal that was delivered.
      *
-     * @param by name of the member that proposes
-     * @return the decision, if there is one at once
+     * @param by the name of the proposing member
+     * @return the refusal, if the proposal is refused immediately
      */
     public Optional<Decision> proposed(StackEntry.Proposal proposal, String by, ProtocolStack present) {
         if (decided.isPresent()) {
@@ -98,24 +102,27 @@ public final class StackVote {
         return Optional.empty();
     }
 
-    /** Name of the member that has proposed it. */
+    /** Returns the name of the member that has made the pending proposal. */
     public String origin() {
         return origin;
     }
 
-    /** A member has opened the proposed transport. */
+    /** Records the address at which a member has opened the proposed transport. */
     public void opened(int ordinal, StackEntry.Endpoint endpoint) {
         if (pending.isPresent() && pending.get().token() == endpoint.token()) {
             endpoints.put(ordinal, endpoint.address());
         }
     }
 
-    /** The addresses of members on the proposed transport, by ordinal; only of those that have reported one. */
+    /** Returns the addresses on the proposed transport that members have reported so far, by ordinal. */
     public Map<Integer, String> endpoints() {
         return endpoints;
     }
 
-    /** An answer was delivered; it does not count if it is for another proposal or view. */
+    /**
+     * Applies an answer that was delivered, and returns the decision if the answer completes the vote. An answer for
+     * another proposal or view is ignored.
+     */
     public Optional<Decision> answered(MemberId by, int ordinal, StackEntry.Answer answer, View view) {
         if (pending.isEmpty() || pending.get().token() != answer.token() || answer.view() != view.number()) {
             return Optional.empty();
@@ -138,12 +145,12 @@ public final class StackVote {
         return Optional.of(change);
     }
 
-    /** The change that was decided and not carried out yet. */
+    /** Returns the change that was decided but is not carried out yet, if any. */
     public Optional<Decision.Change> decided() {
         return decided;
     }
 
-    /** Returns that change to the caller who carries it out, and clears it. */
+    /** Returns the decided change and clears it, so that the caller can carry it out. */
     public Optional<Decision.Change> takeDecided() {
         Optional<Decision.Change> change = decided;
         decided = Optional.empty();
@@ -151,8 +158,8 @@ public final class StackVote {
     }
 
     /**
-     * Asks all members again: new ones have not answered yet, and the remaining ones must be able to run the stack
-     * without those that left.
+     * Discards all answers after a view change. New members have not answered yet, and the remaining members must
+     * confirm that they can run the stack without the members that have left.
      */
     public void viewChanged(View view) {
         agreed.clear();
@@ -161,7 +168,7 @@ public final class StackVote {
                 .retainAll(view.members().stream().map(Member::ordinal).toList());
     }
 
-    /** Drops the proposal. */
+    /** Drops the pending proposal, and any decided change. */
     public void forget() {
         decided = Optional.empty();
         pending = Optional.empty();

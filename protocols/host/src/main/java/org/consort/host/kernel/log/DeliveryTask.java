@@ -41,8 +41,8 @@ public final class DeliveryTask implements Runnable {
     private int copiedFrom;
 
     /**
-     * For each message: its position, its offset in the copy or {@link #REASSEMBLED}, and its length, which is negative
-     * if an id precedes it.
+     * Three ints for each message: its position in the block, its offset in the copy or {@link #REASSEMBLED}, and its
+     * length, which is negative if an id precedes the message.
      */
     private int[] messages = new int[0];
 
@@ -62,12 +62,15 @@ public final class DeliveryTask implements Runnable {
         this.inLog = level == Delivery.ATOMIC;
     }
 
-    /** This member submitted the block: these submissions wait for their outcomes, by position in the block. */
+    /**
+     * Sets the submissions that wait for their outcomes, by position in the block. Called if this member has submitted
+     * the block.
+     */
     public void answers(@Nullable Submission<?>[] waiting) {
         futures = waiting;
     }
 
-    /** The model's answer to the entry at this position. */
+    /** Stores the result that the model has returned for the entry at the given position. */
     public void result(int position, ByteBuffer result) {
         if (!result.hasRemaining()) {
             return;
@@ -78,7 +81,10 @@ public final class DeliveryTask implements Runnable {
         results[position] = result;
     }
 
-    /** The message at this position is in the log already, with this receipt. */
+    /**
+     * Records that the message at the given position is a duplicate, so that its submitter gets the receipt of the
+     * original message.
+     */
     public void earlier(int position, Receipt receipt) {
         if (earlier.isEmpty()) {
             earlier = new HashMap<>();
@@ -86,12 +92,12 @@ public final class DeliveryTask implements Runnable {
         earlier.put(position, receipt);
     }
 
-    /** Whether each of its entries has its own index in the log. */
+    /** Returns true if the block is atomic, so that each of its entries has its own index in the log. */
     public boolean isInLog() {
         return inLog;
     }
 
-    /** The entry at this position, which begins at this offset, is a message for listeners. */
+    /** Adds the entry at the given position and offset of the block as a message for the listeners. */
     public void message(Block block, List<GroupListener> to, int position, int offset) {
         if (copy.capacity() == 0) {
             byte[] bytes = new byte[block.length()];
@@ -106,7 +112,10 @@ public final class DeliveryTask implements Runnable {
         add(position, offset + Entries.HEADER - copiedFrom, once ? -length : length);
     }
 
-    /** The fragment at this position completed a message; this object owns the array from now on. */
+    /**
+     * Adds a large message for the listeners, which the fragment at the given position has completed. This task takes
+     * ownership of the array.
+     */
     public void reassembled(Block block, List<GroupListener> to, int position, byte[] message, boolean once) {
         if (reassembled.isEmpty()) {
             reassembled = new ArrayList<>();
@@ -130,12 +139,12 @@ public final class DeliveryTask implements Runnable {
         messages[messageCount++] = length;
     }
 
-    /** True if there is nothing to deliver. */
+    /** Returns true if there is nothing to deliver. */
     public boolean isEmpty() {
         return listeners.isEmpty() && futures.length == 0;
     }
 
-    /** Bytes of memory that it holds. */
+    /** Returns the approximate memory that this task holds, in bytes. */
     public long heldBytes() {
         return copy.capacity() + reassembledBytes + 64L * futures.length;
     }
@@ -159,7 +168,9 @@ public final class DeliveryTask implements Runnable {
         }
     }
 
-    /** The member failed at this block, so the outcomes of its submissions are unknown. */
+    /**
+     * Fails the block's submissions with an unknown outcome, because the member has failed while applying the block.
+     */
     public void unknown(String why) {
         for (Submission<?> future : futures) {
             if (future != null) {

@@ -7,16 +7,16 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Makes sure that a submission is applied once, even if it comes twice because two epochs delivered it: keeps the last
- * sequence number of each member's atomic entries in the log. Replicated: equal at all members at one index, and part
- * of every snapshot.
+ * Ensures that a submission is applied only once, even if two epochs have delivered it. For each member of the view, it
+ * keeps a row with the last sequence number (the watermark) of that member's entries. The filter for atomic entries is
+ * replicated: it is equal at all members at the same index, and is part of every snapshot.
  */
 public final class DuplicateFilter {
 
     private int[] ordinals = new int[0];
     private long[] watermarks = new long[0];
 
-    /** Row of a member; -1 if it is not in the view. */
+    /** Returns the row of the member with the given ordinal, or -1 if that member is not in the view. */
     public int row(int ordinal) {
         for (int row = 0; row < ordinals.length; row++) {
             if (ordinals[row] == ordinal) {
@@ -26,12 +26,12 @@ public final class DuplicateFilter {
         return -1;
     }
 
-    /** The last sequence number of a row. */
+    /** Returns the last sequence number that was applied for the member in the given row. */
     public long watermark(int row) {
         return watermarks[row];
     }
 
-    /** Moves the watermark of a row. */
+    /** Sets the last sequence number that was applied for the member in the given row. */
     public void advance(int row, long seq) {
         watermarks[row] = seq;
     }
@@ -48,7 +48,7 @@ public final class DuplicateFilter {
         watermarks = next;
     }
 
-    /** Appends the table. */
+    /** Writes this table, for a snapshot. */
     public void write(ByteWriter out) {
         out.putInt(ordinals.length);
         for (int row = 0; row < ordinals.length; row++) {
@@ -56,7 +56,7 @@ public final class DuplicateFilter {
         }
     }
 
-    /** Replaces this table with one that is read. */
+    /** Replaces the content of this table with the table in the input. */
     public void read(ByteReader in) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
         ordinals = new int[count];

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A group's whole replicated state at one index. It is taken on the group's thread, which is fast, and written on the
- * transfer executor.
+ * A snapshot of a group's whole replicated state at one log index. It is taken on the group's thread, which is fast,
+ * and written on the transfer executor.
  *
  * <p>A snapshot is a sequence of parts: the head, then one part for each unfinished large message, then one for each
  * model.
@@ -39,15 +39,15 @@ public final class GroupSnapshot {
     private static final int HEAD_LIMIT_BYTES = 1 << 24;
 
     /**
-     * The state without that of the models.
+     * The host's part of a snapshot, which is everything except the state of the models.
      *
-     * @param epoch that the group is in
-     * @param lastIndex the last entry that the state contains
-     * @param stack that the group runs on
-     * @param view the group's
-     * @param vote the state of the vote on a stack change, as bytes
-     * @param tables the version levels, the tables that detect duplicates, and the lineage, as bytes
-     * @param partials large messages that are incomplete
+     * @param epoch the epoch that the group is in
+     * @param lastIndex the index of the last entry that the state contains
+     * @param stack the stack that the group runs on
+     * @param view the group's view
+     * @param vote the encoded state of the vote on a stack change
+     * @param tables the encoded version levels, tables for duplicate detection, and lineage
+     * @param partials the large messages that are not completely reassembled yet
      */
     public record Head(
             long epoch,
@@ -58,15 +58,18 @@ public final class GroupSnapshot {
             byte[] tables,
             List<Partial> partials) {}
 
-    /** The state of which snapshots are taken. Group's thread. */
+    /** The live state from which snapshots are taken. Used on the group's thread. */
     public interface Source {
-        /** The whole replicated state as it is now. */
+        /** Takes a snapshot of the whole replicated state. */
         GroupSnapshot snapshot();
 
-        /** The index of the last entry that the state contains. */
+        /** Returns the index of the last entry that the state contains. */
         long lastIndex();
 
-        /** Which model has no state now because its bundle is being updated; empty if all have one. */
+        /**
+         * Returns a message about a model that can't take a snapshot now because its bundle is being updated, or empty
+         * if all models can.
+         */
         Optional<String> missingModel();
     }
 
@@ -80,7 +83,7 @@ public final class GroupSnapshot {
         this.head = head;
     }
 
-    /** Takes the state as it is now. Group's thread. */
+    /** Takes a snapshot of the current state. Must be called on the group's thread. */
     public static GroupSnapshot take(Head head, StateMachineLookup models) {
         GroupSnapshot snapshot = new GroupSnapshot(head);
         for (StateMachineLookup.Model model : models.enabled(VersionLevels.of(head))) {
@@ -89,14 +92,14 @@ public final class GroupSnapshot {
         return snapshot;
     }
 
-    /** Puts together the snapshots of the models, by name. */
+    /** Assembles a group snapshot from a head and the snapshots of the models, by name. */
     public static GroupSnapshot of(Head head, Map<String, Snapshot> models) {
         GroupSnapshot snapshot = new GroupSnapshot(head);
         models.forEach((name, model) -> snapshot.models.add(new Part(name, model)));
         return snapshot;
     }
 
-    /** Like {@link #of}, for states that were written already. The spools stay open. */
+    /** Like {@link #of}, for model states that were already written to spools. The spools stay open. */
     public static GroupSnapshot ofSpools(Head head, Map<String, Spool> models) {
         Map<String, Snapshot> parts = new TreeMap<>();
         models.forEach((name, spool) -> parts.put(name, out -> spool.open().transferTo(out)));
@@ -111,7 +114,7 @@ public final class GroupSnapshot {
         }
     }
 
-    /** Writes the snapshot. Transfer executor. */
+    /** Writes the snapshot, and then releases it. Runs on the transfer executor. */
     public void writeTo(OutputStream out) throws IOException {
         try {
             StreamFraming.write(out, head());
@@ -143,8 +146,8 @@ public final class GroupSnapshot {
     }
 
     /**
-     * The group's state does not fit into this JVM. Another attempt would only burden the other members, so this member
-     * ends and says what to do.
+     * Ends this member with advice for the operator, because the group's state does not fit into this JVM's heap.
+     * Another attempt to join would only burden the other members.
      */
     public static void failOutOfMemory(MemberContext context) {
         String why = "the group's state needs more memory than this JVM's maximum heap ("
@@ -154,7 +157,7 @@ public final class GroupSnapshot {
         context.execute(() -> context.finish(End.FAILED, why));
     }
 
-    /** Reads all but the models' states. */
+    /** Reads the head of a snapshot, which is everything except the models' states. */
     public static Head readHead(InputStream in) throws IOException {
         try {
             InputStream headPart = StreamFraming.from(in);
@@ -166,7 +169,7 @@ public final class GroupSnapshot {
         }
     }
 
-    /** Restores the models from any stream. */
+    /** Restores the models' state machines from a snapshot stream, and returns the snapshot's head. */
     public static Head restore(InputStream in, StateMachineLookup models) throws IOException {
         return read(in, head -> models.check(VersionLevels.of(head)), (name, part) -> {
             StateMachineLookup.Model model = models.all().stream()
@@ -179,11 +182,11 @@ public final class GroupSnapshot {
 
     /** Receives the state of each model. */
     public interface ModelReader {
-        /** Reads as much as it needs. */
+        /** Reads as much of one model's state as it needs. The rest is skipped. */
         void read(String model, InputStream state) throws IOException;
     }
 
-    /** Reads a whole snapshot. */
+    /** Reads a whole snapshot, passes each model's state to the reader, and returns the head. */
     public static Head read(InputStream in, ModelReader reader) throws IOException {
         return read(in, head -> Optional.empty(), reader);
     }

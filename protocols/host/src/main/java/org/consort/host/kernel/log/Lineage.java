@@ -11,12 +11,13 @@ import org.consort.spi.Timelines;
 
 /**
  * A fingerprint of a group's history: where it was bootstrapped, how much it has ordered, and which views it went
- * through. Two sides that a wrong proof of death has separated can have the same timeline and the same view number, and
- * only the fingerprint tells them apart. Replicated: equal at all members at one index, and part of every snapshot.
+ * through. If a wrong proof of death has split the group, the two sides can have the same timeline and the same view
+ * number, and only this fingerprint distinguishes them. It is replicated: equal at all members at the same index, and
+ * part of every snapshot.
  */
 public final class Lineage {
 
-    /** Nothing is known about a view of this number. */
+    /** The digest or term ID that is returned for a view or index that is not covered by this lineage. */
     public static final long UNKNOWN = 0;
 
     private static final int KEPT = 64;
@@ -33,15 +34,15 @@ public final class Lineage {
     private final NavigableMap<Long, Long> termIds = new TreeMap<>();
 
     /**
-     * Identifies the leader's term in which an entry of a durable group was ordered. Two logs that have the same ID at
-     * an index are equal up to there. {@link #UNKNOWN} if it is long past.
+     * Returns the ID of the leader's term in which an entry of a durable group was ordered, or {@link #UNKNOWN} if the
+     * entry is too old. Two logs that have the same term ID at an index are equal up to that index.
      */
     public long termIdAt(long index) {
         Map.Entry<Long, Long> term = termIds.floorEntry(index);
         return term == null ? UNKNOWN : term.getValue();
     }
 
-    /** The entries from this index on were ordered in another term. */
+    /** Records that the entries from the given index on were ordered in a new term. */
     public void termBegins(long index, long epoch, long term) {
         termIds.put(index, mix(mix(epoch) + term));
         if (termIds.size() > TERMS_KEPT) {
@@ -49,43 +50,46 @@ public final class Lineage {
         }
     }
 
-    /** The timeline of the view with which the group was bootstrapped. */
+    /** Returns the timeline of the view with which the group was bootstrapped. */
     public long origin() {
         return origin;
     }
 
     /**
-     * The latest time at which the group was bootstrapped or {@linkplain Timelines#restartsAfter restarted}. Revisions
-     * and fencing tokens continue from it.
+     * Returns the latest time at which the group was bootstrapped or {@linkplain Timelines#restartsAfter restarted}.
+     * Revisions and fencing tokens continue from it.
      */
     public long restartMillis() {
         return restartMillis;
     }
 
-    /** How many user entries the group has ordered. */
+    /** Returns how many user entries the group has ordered. */
     public long entries() {
         return entries;
     }
 
-    /** A user entry was applied. */
+    /** Counts a user entry that was applied. */
     public void applied() {
         entries++;
     }
 
     /**
-     * A digest of all blocks and views so far. Two sides can order different blocks within one view, so the digest of
-     * the views does not identify a state.
+     * Returns a digest of all blocks and views so far. The digest of the views alone does not identify a state, because
+     * two sides can order different blocks within one view.
      */
     public long history() {
         return history;
     }
 
-    /** A block was applied. A member uses each sequence number once, so the numbers identify the block's content. */
+    /**
+     * Adds an applied block to the digest of the history. A member uses each sequence number only once, so the numbers
+     * identify the block's content.
+     */
     void ordered(int origin, long firstSeq, int count) {
         history = mix(mix(history + firstSeq) + ((long) origin << Integer.SIZE | count));
     }
 
-    /** The group was bootstrapped with this view. */
+    /** Starts the history of a group that was bootstrapped with the given view. */
     public void bootstrap(View view) {
         origin = view.timeline();
         restartMillis = Timelines.startMillis(origin);
@@ -100,14 +104,14 @@ public final class Lineage {
     }
 
     /**
-     * A bit for each of the last 64 views, the lowest for the current one: 1 if it has at most half of the members of
-     * the previous view, because the others had left or were presumed dead.
+     * Returns one bit for each of the last 64 views, with the lowest bit for the current view. A bit is 1 if that view
+     * kept at most half of the members of the previous view, because the other members had left or were presumed dead.
      */
     public long minorities() {
         return minorities;
     }
 
-    /** The group has changed from one view to the next. */
+    /** Adds a view change to the history. */
     public void install(View from, View view) {
         long last = digestAt(view.number() - 1);
         long stayed = from.members().stream().filter(m -> view.contains(m.id())).count();
@@ -121,8 +125,8 @@ public final class Lineage {
     }
 
     /**
-     * Identifies all views up to the one of this number; {@link #UNKNOWN} for a later one, and for one that is long
-     * past.
+     * Returns a digest of all views up to the view with the given number, or {@link #UNKNOWN} if that view is in the
+     * future or too old.
      */
     public long digestAt(long view) {
         return view > number || view <= number - KEPT || view < 0 ? UNKNOWN : digests[(int) (view % KEPT)];
@@ -139,7 +143,7 @@ public final class Lineage {
         return digest == UNKNOWN ? 1 : digest;
     }
 
-    /** Steele, Lea, Flood 2014: the finalizer of SplitMix64. */
+    /** Mixes the bits of a value with the finalizer of SplitMix64 (Steele, Lea, Flood 2014). */
     private static long mix(long seed) {
         long z = seed + 0x9e3779b97f4a7c15L;
         z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -156,7 +160,7 @@ public final class Lineage {
         termIds.forEach((index, id) -> out.putLong(index).putLong(id));
     }
 
-    /** Replaces this lineage with one that is read. */
+    /** Replaces the content of this lineage with the lineage in the input. */
     public void read(ByteReader in) {
         origin = in.getLong();
         entries = in.getLong();

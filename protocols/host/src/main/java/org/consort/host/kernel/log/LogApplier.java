@@ -28,32 +28,41 @@ import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Block;
 
 /**
- * Applies every entry of the log once, in order, to this member's models: the replicated state of a group at one
- * member. Group's thread. Allocates nothing per entry, except what a model or a listener asks for.
+ * Applies every entry of the log exactly once and in order to this member's models, and so maintains the group's
+ * replicated state at this member. It removes duplicates, reassembles large messages, and passes messages for listeners
+ * and the outcomes of submissions to the callback thread. Runs on the group's thread, and allocates nothing per entry,
+ * except what a model or a listener needs.
  */
 public final class LogApplier {
 
-    /** The entries of the log that are for the host itself. */
+    /** Handles the log entries that are addressed to the host itself. */
     public interface HostEntries {
-        /** Answers to a vote. The payload is borrowed. */
+        /** Applies an entry with the members' answers to a vote. The payload is only borrowed for the call. */
         void tally(Slab slab, int offset, int length, long index);
 
-        /** A proposal of another stack, or an answer to one. The payload is borrowed. */
+        /**
+         * Applies a proposal to change the stack, or an answer to such a proposal. The payload is only borrowed for the
+         * call.
+         */
         void stack(ByteReader payload, Member origin, long index);
 
         /**
-         * The version levels have risen. Throws if this node does not support them, so that it applies nothing more.
+         * Called when the version levels were raised. Throws if this node does not support the new levels, so that it
+         * applies no further entry.
          */
         void levelsRaised();
 
-        /** An added model has failed to start. Returns true if a stand-in has taken its place. */
+        /** Called when a newly added model has failed to start. Returns true if a stand-in has taken its place. */
         boolean postpone(String model, Throwable failure);
     }
 
     private static final int EARLY_LIMIT_BYTES = 1 << 24;
     private static final int EARLY_OVERHEAD_BYTES = 256;
 
-    /** An unordered message that has overtaken the entry that adds its model. */
+    /**
+     * A non-atomic message that has arrived before the log entry that adds its model to the group. It is buffered until
+     * then.
+     */
     private record EarlyMessage(Delivery level, int target, LogEntry entry) {}
 
     private final List<EarlyMessage> early = new ArrayList<>();
@@ -77,7 +86,7 @@ public final class LogApplier {
     private Optional<View> view = Optional.empty();
     private long lastIndex;
 
-    /** The blocks and views that are being applied, or whose application ended with an exception. */
+    /** The number of blocks and views that are being applied, or whose application has ended with an exception. */
     private int unfinished;
 
     private int done;
@@ -116,7 +125,7 @@ public final class LogApplier {
         return models;
     }
 
-    /** Starts again with other machines, before a state is restored into them. */
+    /** Stops the current state machines and replaces them with new ones, before a state is restored into them. */
     public void replaceModels(Supplier<StateMachineLookup> with) {
         models.stop();
         models = with.get();
@@ -126,22 +135,22 @@ public final class LogApplier {
         return view;
     }
 
-    /** The index of the last entry delivered. */
+    /** Returns the index of the last entry that was delivered. */
     public long lastIndex() {
         return lastIndex;
     }
 
-    /** The replicated table: equal at all members. */
+    /** Returns the duplicate filter for atomic entries, which is replicated and so equal at all members. */
     public DuplicateFilter duplicates() {
         return filters[Delivery.ATOMIC.ordinal()];
     }
 
-    /** The replicated table of messages that are delivered once for each id. */
+    /** Returns the replicated table of the IDs by which messages are deduplicated. */
     public SubmissionIds submissionIds() {
         return submissionIds;
     }
 
-    /** The fingerprint of the group's history. */
+    /** Returns the fingerprint of the group's history. */
     public Lineage lineage() {
         return lineage;
     }
@@ -150,7 +159,9 @@ public final class LogApplier {
         return levels;
     }
 
-    /** Takes over the version levels, both tables and the lineage. */
+    /**
+     * Restores the version levels, the duplicate filter, the table of submission IDs and the lineage from a snapshot.
+     */
     public void adoptTables(ByteReader tables) {
         levels.read(tables);
         duplicates().read(tables);
@@ -158,12 +169,12 @@ public final class LogApplier {
         lineage.read(tables);
     }
 
-    /** The replicated reassembly: equal at all members. */
+    /** Returns the reassembler for atomic messages, which is replicated and so equal at all members. */
     public Reassembler reassembler() {
         return reassemblers[Delivery.ATOMIC.ordinal()];
     }
 
-    /** Begins at an index of the log that the tables and models have reached already. */
+    /** Starts applying the log after the given index, which the tables and the models have already reached. */
     public void begin(View at, long index) {
         lastIndex = index;
         models.levelsChanged(levels, levels::has);
@@ -173,11 +184,12 @@ public final class LogApplier {
         enter(at);
     }
 
-    /** Applies a view at this position of the log. */
+    /** Applies a view, which must be the next entry of the log. */
     public void install(View next) {
         InvariantViolation.check(next.index() == lastIndex + 1, "a view at %d after entry %d", next.index(), lastIndex);
         unfinished++;
-        // The group may have lost entries, and then uses their indexes again: this member's own view is always new.
+        // A view that contains this member is always new to the listeners, even at an index that they have seen,
+        // because a group that has lost entries reuses their indexes.
         if (next.contains(self) || !listeners.haveReceived(next.index())) {
             listeners.continueAfter(view.orElse(next).timeline(), lastIndex, callbacks);
             listeners.receivedUpTo(next.timeline(), next.index());
@@ -188,7 +200,7 @@ public final class LogApplier {
         unfinished--;
     }
 
-    /** The same view, with its members at other addresses. */
+    /** Replaces the current view with the same view in which the members have new addresses. */
     public void moved(View same) {
         InvariantViolation.check(same.number() == number(), "view %d instead of %d", same.number(), number());
         view = Optional.of(same);
@@ -201,11 +213,12 @@ public final class LogApplier {
             reassemblers[level].retain(next);
         }
         levels.retain(next);
-        // Members replay from different snapshots, so an added model gets its first view when it is enabled.
+        // Only enabled models are notified. Members replay from different snapshots, so an added model must get its
+        // first view at the point where it is enabled.
         models.viewChanged(next, levels::has);
     }
 
-    /** Delivers a block. */
+    /** Applies a block that the protocol has delivered, skipping any entries that were applied before. */
     public void deliver(Block block, long firstIndex, long epoch) {
         DuplicateFilter duplicates = filters[block.level().ordinal()];
         boolean atomic = block.level() == Delivery.ATOMIC;
@@ -230,7 +243,8 @@ public final class LogApplier {
             duplicates.advance(row, Math.max(duplicates.watermark(row), seq + block.entries() - 1));
             counters.add(Count.DUPLICATES_REMOVED, known);
         } else {
-            // The same bytes are refused by the same rule at every member, so the replicas stay equal.
+            // Ignoring the block is safe: every member rejects the same bytes by the same rule, so the replicas stay
+            // equal.
             counters.add(Count.BLOCKS_BAD);
         }
         if (atomic) {
@@ -242,17 +256,20 @@ public final class LogApplier {
         }
     }
 
-    /** Whether the models are in the middle of a block or view. If that ends with an exception, they stay so. */
+    /**
+     * Returns true while the models are in the middle of applying a block or view. If that ends with an exception, it
+     * stays true.
+     */
     public boolean isApplying() {
         return unfinished > 0;
     }
 
-    /** Whether a block comes from a member of the view. */
+    /** Returns true if the block's origin is a member of the current view. */
     public boolean knows(Block block) {
         return filters[block.level().ordinal()].row(block.origin()) >= 0;
     }
 
-    /** How many of a block's first entries were delivered before. */
+    /** Returns how many entries at the start of a block were delivered before. */
     private static int duplicateCount(long watermark, long firstSeq, int entries, boolean gapless) {
         InvariantViolation.check(
                 !gapless || firstSeq <= watermark + 1, "sequence number %d comes after %d", firstSeq, watermark);
@@ -320,13 +337,16 @@ public final class LogApplier {
                 hostEntries.stack(new ByteReader(block.slab(), payload, length), origin(block), index);
             case Entries.VERSIONS -> versions(new ByteReader(block.slab(), payload, length), delivery);
             case Entries.BARRIER -> {
-                // Its submitter only needs to know that it was delivered.
+                // There is nothing to apply. The submitter only waits for the delivery of the barrier.
             }
             default -> counters.add(Count.ENTRIES_UNKNOWN_TARGET);
         }
     }
 
-    /** The submitter gets the reason for a refusal as the result. */
+    /**
+     * Applies an entry about version levels, and starts any models that it adds. If the entry is refused, its submitter
+     * gets the reason as the result.
+     */
     private void versions(ByteReader in, DeliveryTask delivery) {
         Map<String, WireVersion> before = levels.all();
         try {
@@ -364,7 +384,10 @@ public final class LogApplier {
         }
     }
 
-    /** A node that recovers replays its log from a snapshot. Its listeners must not get those messages again. */
+    /**
+     * Returns the listeners that should receive the message at the given index. There are none if they have already
+     * received it, which happens when a recovering node replays its log from a snapshot.
+     */
     private List<GroupListener> listenersOf(Block block, long index) {
         return block.level() == Delivery.ATOMIC && listeners.haveReceived(index) ? List.of() : listeners.now();
     }
@@ -373,7 +396,10 @@ public final class LogApplier {
         return target == Entries.MESSAGE_TARGET || target == Entries.ONCE_TARGET;
     }
 
-    /** False for a message whose id is in the log already. Its submitter gets the receipt of the first one. */
+    /**
+     * Returns false for a message whose ID is already in the log. Its submitter then gets the receipt of the original
+     * message.
+     */
     private boolean isFirstWithId(int target, LogEntry message, DeliveryTask delivery) {
         if (target == Entries.MESSAGE_TARGET) {
             return true;
@@ -405,7 +431,8 @@ public final class LogApplier {
         try {
             if (level == Delivery.ATOMIC) {
                 if (!model.version().allows(levels.level(model.name()), shown)) {
-                    // Members with an older version can't apply it, so nobody does.
+                    // The version level does not allow this entry. Members with an older version can't apply it, so no
+                    // member applies it.
                     counters.add(Count.ENTRIES_UNKNOWN_TARGET);
                     return;
                 }

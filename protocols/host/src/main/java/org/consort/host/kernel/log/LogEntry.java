@@ -8,7 +8,10 @@ import org.consort.spi.Slab;
 import org.consort.spi.model.Entry;
 import org.jspecify.annotations.Nullable;
 
-/** The single object through which models see all log entries, one after the other. */
+/**
+ * A reusable flyweight through which the models see all log entries, one after the other, so that no object is
+ * allocated per entry.
+ */
 public final class LogEntry implements Entry {
 
     private @Nullable Member origin;
@@ -35,13 +38,13 @@ public final class LogEntry implements Entry {
         return this;
     }
 
-    /** Drops all references. */
+    /** Drops the references to the current entry, so that any later access fails. */
     public void clear() {
         origin = null;
         slab = null;
     }
 
-    /** Copies an entry and its payload, which are valid only during the call. */
+    /** Returns a copy of an entry and its payload. The original is only valid during the current callback. */
     public static LogEntry copyOf(Entry entry) {
         byte[] payload = new byte[entry.length()];
         entry.payload().get(payload);

@@ -21,15 +21,15 @@ import org.consort.spi.model.StateMachine;
 import org.consort.spi.protocol.Tally;
 
 /**
- * Stands in for a model's machine while its bundle is updated: buffers what the log has for the machine, within a
- * limit, and passes it to the next machine. Group's thread.
+ * A placeholder for a model's state machine while the model's bundle is updated. It buffers the log entries and other
+ * events for the state machine, up to a limit, and later replays them to the next version. Runs on the group's thread.
  */
 public final class ModelStandIn implements StateMachine {
 
     private static final int LIMIT_BYTES = 1 << 24;
     private static final int EVENT_BYTES = 64;
 
-    /** An event for the machine, from the log or from another member. */
+    /** The kinds of buffered events, which come from the log or from another member. */
     private enum Event {
         APPLY,
         RECEIVE,
@@ -45,8 +45,9 @@ public final class ModelStandIn implements StateMachine {
     private boolean full;
 
     /**
-     * @param saved the state before the first event; empty if the model has not started
-     * @param overflow called once, if more arrives than can be buffered: then the next machine can't catch up any more
+     * @param saved the model's state before the first buffered event; empty if the model has not started
+     * @param overflow called once if more events arrive than can be buffered, so that the next state machine can no
+     *     longer catch up
      */
     public ModelStandIn(Optional<Snapshot> saved, Runnable overflow) {
         this.saved = saved;
@@ -129,7 +130,7 @@ public final class ModelStandIn implements StateMachine {
         return new Tally(voteId, answers);
     }
 
-    /** Passes everything that was buffered to the machine, in order. */
+    /** Passes all buffered events to the given state machine, in order. */
     public void replay(StateMachine machine, ModelVersion version) {
         int level = 0;
         for (byte[] event : events) {
@@ -152,20 +153,23 @@ public final class ModelStandIn implements StateMachine {
         }
     }
 
-    /** Appends what was buffered, without the {@linkplain #saved saved state}. */
+    /** Writes the buffered events, without the {@linkplain #saved saved state}. */
     public void write(ByteWriter out) {
         out.putInt(events.size());
         events.forEach(out::putBytes);
     }
 
-    /** Reads a stand-in that can only {@link #replay}. */
+    /** Reads buffered events into a stand-in that can only {@link #replay} them. */
     public static ModelStandIn read(ByteReader in) {
         ModelStandIn read = new ModelStandIn(Optional.empty(), () -> {});
         read.events.addAll(in.getList(LIMIT_BYTES, each -> each.getBytes(LIMIT_BYTES)));
         return read;
     }
 
-    /** The state to which {@link #replay} applies. Writing it fails if events were lost. */
+    /**
+     * Returns the saved state on top of which {@link #replay} applies the events. Writing that state fails if events
+     * were lost.
+     */
     public Optional<Snapshot> saved() {
         return full
                 ? Optional.of(out -> {
@@ -179,7 +183,7 @@ public final class ModelStandIn implements StateMachine {
         return false;
     }
 
-    /** True if something could not be buffered. */
+    /** Returns true if the buffer has overflowed, so that events were lost. */
     public boolean isFull() {
         return full;
     }

@@ -16,7 +16,7 @@ import org.consort.spi.Slab;
  */
 public final class Reassembler {
 
-    /** The largest message, whatever members are configured to submit. */
+    /** The hard limit for the size of a message, regardless of the limits that members are configured with. */
     public static final int MESSAGE_LIMIT_BYTES = 1 << 28;
 
     private static final int FIRST_BYTES = 1 << 20;
@@ -28,11 +28,11 @@ public final class Reassembler {
     private long malformed;
 
     /**
-     * Takes the next fragment of an origin.
+     * Adds the next fragment from a member.
      *
-     * @param at where the fragment's payload begins
-     * @param length how long it is
-     * @return the message, when this was its last fragment
+     * @param at the offset at which the fragment's payload begins
+     * @param length the length of that payload
+     * @return the complete message, if this was its last fragment
      */
     public Optional<Slab> add(int ordinal, ByteBuffer bytes, int at, int length) {
         if (length < Entries.FRAGMENT_HEADER) {
@@ -79,7 +79,7 @@ public final class Reassembler {
         partials.keySet().removeIf(ordinal -> view.members().stream().noneMatch(m -> m.ordinal() == ordinal));
     }
 
-    /** All incomplete messages, for a snapshot; safe to read on another thread. */
+    /** Returns all incomplete messages, for a snapshot. The result is safe to read on another thread. */
     public List<Partial> partials() {
         return new ArrayList<>(partials.values());
     }
@@ -90,12 +90,12 @@ public final class Reassembler {
         from.forEach(partial -> partials.put(partial.ordinal(), partial));
     }
 
-    /** Bytes held. */
+    /** Returns the memory that the incomplete messages hold, in bytes. */
     public long heldBytes() {
         return partials.values().stream().mapToLong(p -> p.bytes().length).sum();
     }
 
-    /** How many fragments were dropped because they did not fit any message. */
+    /** Returns how many fragments were dropped because they did not fit any message. */
     public long malformed() {
         return malformed;
     }

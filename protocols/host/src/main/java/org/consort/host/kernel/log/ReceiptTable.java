@@ -7,8 +7,8 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * Receipts by hashes of 128 bits, in the order of their arrival. The table is flat, so that a snapshot is cheap.
- * Nothing is ever removed.
+ * A hash table from 128-bit hashes to receipts, in insertion order. It consists of flat arrays, so that a snapshot is
+ * cheap. Nothing is ever removed.
  */
 final class ReceiptTable {
 
@@ -49,7 +49,10 @@ final class ReceiptTable {
         }
     }
 
-    /** The slot that has this hash, or would get it. There are twice as many slots as rows, so there is a free one. */
+    /**
+     * Returns the slot that holds the given hash, or the free slot where it would be inserted. There is always a free
+     * slot, because there are twice as many slots as rows.
+     */
     private int slot(long high, long low) {
         int slot = (int) high & slots.length - 1;
         while (slots[slot] != 0 && !isAt(slots[slot] - 1, high, low)) {

@@ -20,23 +20,26 @@ import org.consort.spi.protocol.Tally;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The models' state machines of one incarnation, found by the target hash that entries carry. Machines can be added,
- * replaced and removed. Group's thread.
+ * Holds the models' state machines of one incarnation, and finds them by the target hash that log entries carry. State
+ * machines can be added, replaced and removed. Used on the group's thread.
  */
 public final class StateMachineLookup {
 
-    /** One model. */
+    /** A model's state machine, together with the model's name, target hash and version. */
     public record Model(String name, int target, StateMachine machine, ModelVersion version) {
 
         /**
-         * Wraps what the machine has thrown, so that it ends the member. A {@link MalformedException} would otherwise
-         * pass for a bad frame.
+         * Wraps an exception from the state machine so that it ends the member. A {@link MalformedException} would
+         * otherwise be mistaken for a bad frame.
          */
         IllegalStateException failure(RuntimeException e) {
             return new IllegalStateException("model '" + name + "' threw " + e, e);
         }
 
-        /** The same for an entry of the log. An operator needs its index to export the state before it. */
+        /**
+         * Wraps an exception that the state machine has thrown for a log entry. The message includes the entry's index,
+         * which an operator needs to export the state before that entry.
+         */
         IllegalStateException failure(RuntimeException e, long index) {
             return new IllegalStateException(failure(e).getMessage() + " (at log index " + index + ")", e);
         }
@@ -50,7 +53,10 @@ public final class StateMachineLookup {
         }
     }
 
-    /** Copied on write, because a machine may be added while the transfer executor restores the others. */
+    /**
+     * All models. The array is copied on write, because a state machine may be added while the transfer executor
+     * restores the other state machines.
+     */
     private volatile Model[] byTarget;
 
     private volatile Map<String, WireVersion> versions;
@@ -67,12 +73,17 @@ public final class StateMachineLookup {
         return Collections.unmodifiableMap(all);
     }
 
-    /** The versions of the host and of these machines, sorted by name. Any thread. */
+    /**
+     * Returns the wire versions of the host and of all state machines, sorted by name. May be called from any thread.
+     */
     public Map<String, WireVersion> versions() {
         return versions;
     }
 
-    /** Returns the reason if these machines must not apply a log with these levels. Any thread. */
+    /**
+     * Returns the reason why these state machines must not apply a log with the given version levels, or empty if they
+     * may. May be called from any thread.
+     */
     public Optional<String> check(VersionLevels levels) {
         Map<String, WireVersion> installed = versions;
         missingModel = levels.all().keySet().stream()
@@ -81,7 +92,9 @@ public final class StateMachineLookup {
         return levels.refusal(installed);
     }
 
-    /** A model that was missing at the last {@link #check}. Any thread. */
+    /**
+     * Returns the name of a model that was missing at the last {@link #check}, if any. May be called from any thread.
+     */
     public Optional<String> missingModel() {
         return missingModel;
     }
@@ -103,14 +116,14 @@ public final class StateMachineLookup {
     }
 
     /**
-     * The group's models. Other machines get nothing from the log and are in no snapshot, so they are empty when the
-     * group adds them.
+     * Returns the models that the group uses. The other state machines get nothing from the log and are in no snapshot,
+     * so they are still empty when the group adds them.
      */
     public List<Model> enabled(VersionLevels levels) {
         return Stream.of(byTarget).filter(model -> levels.has(model.name())).toList();
     }
 
-    /** The model an entry is for; null if there is none. */
+    /** Returns the model with the given target hash, or null if there is none. */
     @Nullable
     public Model at(int target) {
         for (Model model : byTarget) {
@@ -121,7 +134,7 @@ public final class StateMachineLookup {
         return null;
     }
 
-    /** Adds a model's machine, or replaces it. */
+    /** Adds a model's state machine, or replaces the state machine with the same name. */
     public void put(Model model) {
         set(Stream.concat(without(model.name()), Stream.of(model)));
     }
@@ -163,7 +176,7 @@ public final class StateMachineLookup {
         }
     }
 
-    /** A timer of this model is due. */
+    /** Notifies the model with the given target hash that one of its timers has expired. */
     public void alarm(int target, long token) {
         Model model = Objects.requireNonNull(at(target));
         try {

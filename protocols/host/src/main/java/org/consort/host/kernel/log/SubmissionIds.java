@@ -11,14 +11,14 @@ import org.consort.spi.MalformedException;
 
 /**
  * Remembers the receipts of messages that were submitted with an id, so that a message that is submitted again, at any
- * member, is delivered once. Replicated: equal at all members at one index, and part of every snapshot.
+ * member, is delivered once. It is replicated: equal at all members at the same index, and part of every snapshot.
  *
  * <p>It remembers at least the last {@value #REMEMBERED} ids, and at most twice as many: when the younger half is full,
  * the older half is dropped.
  */
 public final class SubmissionIds {
 
-    /** How many ids are remembered at least. */
+    /** The minimum number of recent ids that are remembered. */
     public static final int REMEMBERED = 1 << 17;
 
     private final int remembered;
@@ -26,7 +26,7 @@ public final class SubmissionIds {
     private ReceiptTable young = new ReceiptTable();
     private ReceiptTable old = new ReceiptTable();
 
-    /** An empty table. */
+    /** Creates an empty table. */
     public SubmissionIds() {
         this(REMEMBERED);
     }
@@ -37,7 +37,7 @@ public final class SubmissionIds {
     }
 
     /**
-     * Adds an id, with the position of its message.
+     * Adds an id with the log position of its message, unless the id is already known.
      *
      * @return the position of the earlier message with this id; empty if this is the first one
      */
@@ -57,16 +57,16 @@ public final class SubmissionIds {
         return known;
     }
 
-    /** Appends the table. */
+    /** Writes this table, for a snapshot. */
     public void write(ByteWriter out) {
         old.write(out);
         young.write(out);
     }
 
     /**
-     * Replaces this table with one that is read.
+     * Replaces the content of this table with the table in the input.
      *
-     * @throws MalformedException if it is malformed
+     * @throws MalformedException if the input is malformed
      */
     public void read(ByteReader in) {
         old = ReceiptTable.read(in, remembered);

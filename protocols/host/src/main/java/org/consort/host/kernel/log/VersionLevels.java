@@ -15,9 +15,10 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.WireVersion;
 
 /**
- * The version level of the host and of each model, and the versions that members have announced. Replicated: equal at
- * all members at one index, and part of every snapshot. A level rises only to what every member has announced itself,
- * so no member can make the others stop. Group's thread, unless a method says otherwise.
+ * Holds the group's version level of the host and of each model, and the versions that members have announced. It is
+ * replicated: equal at all members at the same index, and part of every snapshot. A level rises only to a version that
+ * every member has itself announced, so no member can make the other members stop. Used on the group's thread, unless a
+ * method is documented otherwise.
  */
 public final class VersionLevels {
 
@@ -26,13 +27,13 @@ public final class VersionLevels {
     private static final int ENTRY_LIMIT_BYTES = 1 << 15;
 
     /**
-     * The versions that a member supports. One that has announced nothing supports just the present levels.
+     * The versions that a member supports. A member that has made no announcement supports just the current levels.
      *
-     * @param operators the members that it allows to raise the levels
+     * @param operators the members that the announcing member allows to raise the levels
      */
     public record Announcement(Map<String, WireVersion> versions, List<String> operators) {
 
-        /** The payload of its log entry. */
+        /** Returns the payload of the log entry that carries this announcement. */
         public ByteWriter entry() {
             return write(new ByteWriter().putByte(ANNOUNCE));
         }
@@ -49,42 +50,49 @@ public final class VersionLevels {
     private final Map<MemberId, Announcement> announced = new LinkedHashMap<>();
     private volatile Map<String, WireVersion> levels = Map.of();
 
-    /** The levels in a snapshot. */
+    /** Reads the version levels from the head of a snapshot. */
     public static VersionLevels of(GroupSnapshot.Head head) {
         VersionLevels read = new VersionLevels();
         read.read(ByteReader.of(head.tables()));
         return read;
     }
 
-    /** The payload of an entry that raises the levels, if the group is still in this view. */
+    /**
+     * Returns the payload of a log entry that raises the levels, provided that the group is still in the given view
+     * when the entry is applied.
+     */
     public static ByteWriter raiseEntry(View view) {
         return new ByteWriter().putByte(RAISE).putLong(view.number());
     }
 
-    /** The levels by module, each with its major number. */
+    /** Returns the levels by module name, each as a wire version that also has the major number. */
     public Map<String, WireVersion> all() {
         return levels;
     }
 
-    /** The level of a module, or {@link VersionLevel#NONE}. Any thread. */
+    /**
+     * Returns the level of a module, or {@link VersionLevel#NONE} if the group does not use it. May be called from any
+     * thread.
+     */
     public int level(String module) {
         WireVersion level = levels.get(module);
         return level == null ? VersionLevel.NONE : level.minor();
     }
 
-    /** Whether the group has this model. Any thread. */
+    /** Returns true if the group uses the given model. May be called from any thread. */
     public boolean has(String model) {
         return levels.containsKey(model);
     }
 
-    /** The reason that keeps a node without this model out of the group. */
+    /** Returns the message that explains why a node without the given model can't be in the group. */
     public static String missingModelReason(String model) {
         return "the group has model '" + model
                 + "', which this node does not have: install it, and add it to the setting 'abstractions' if that is set";
     }
 
     /**
-     * A new group starts at its bootstrap node's versions, except for the modules that it has restored from a backup.
+     * Initializes the levels of a new group to the versions of its bootstrap node. Modules that were restored from a
+     * backup keep their levels.
      */
     public void bootstrap(Map<String, WireVersion> installed) {
         Map<String, WireVersion> first = new TreeMap<>(installed);
@@ -92,7 +100,7 @@ public final class VersionLevels {
         levels = Map.copyOf(first);
     }
 
-    /** The levels of the host and of one model. */
+    /** Returns a copy that has only the levels of the host and of the given model. */
     public VersionLevels only(String model) {
         Map<String, WireVersion> kept = new TreeMap<>(levels);
         kept.keySet().retainAll(List.of(ModuleVersion.HOST.name(), model));
@@ -101,7 +109,7 @@ public final class VersionLevels {
         return part;
     }
 
-    /** Why a node with these versions must not apply the log; empty if it may. */
+    /** Returns the reason why a node with the given versions must not apply the log, or empty if it may. */
     public Optional<String> refusal(Map<String, WireVersion> installed) {
         for (var level : new TreeMap<>(levels).entrySet()) {
             WireVersion wire = installed.get(level.getKey());
@@ -118,7 +126,7 @@ public final class VersionLevels {
         return Optional.empty();
     }
 
-    /** Applies an entry. Returns the reason if it is refused. */
+    /** Applies a log entry that announces versions or raises the levels. Returns the reason if the entry is refused. */
     Optional<String> apply(ByteReader in, MemberId origin, View view) {
         in.check(in.remaining() <= ENTRY_LIMIT_BYTES, "too many versions");
         int kind = in.getByte();
@@ -131,7 +139,7 @@ public final class VersionLevels {
         in.check(kind == RAISE, "an unknown kind of entry");
         long number = in.getLong();
         in.atEnd();
-        // The origin has checked that all voters are in that view.
+        // The view must be unchanged, because the submitter has checked that all voters are in that view.
         return number == view.number()
                 ? raise(origin, view)
                 : Optional.of("the members have changed meanwhile; try again");
@@ -168,7 +176,7 @@ public final class VersionLevels {
         return Optional.empty();
     }
 
-    /** Forgets the members that have left. They may return with any version. */
+    /** Drops the announcements of members that have left, because they may return with any version. */
     void retain(View view) {
         announced.keySet().removeIf(member -> !view.contains(member));
     }

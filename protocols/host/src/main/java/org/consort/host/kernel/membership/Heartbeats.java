@@ -18,29 +18,30 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.ByteWriter;
 
 /**
- * Sends heartbeats to all nodes that this member is linked with, unless other frames already show that it is alive.
- * Group's thread.
+ * Sends heartbeats to all nodes that this member has links with, unless other frames already show that it is alive. It
+ * also sends the replies to other members' heartbeats. Runs on the group's thread.
  */
 public final class Heartbeats implements MembershipListener {
 
     private static final int MEMBER_INTERVAL_FACTOR = 5;
 
-    /** What this member does about the state that another one has reported. */
+    /** How this member reacts to the state that another member has reported. */
     public enum Reply {
         NONE,
-        /** Sends its own state. */
+        /** Sends a heartbeat with this member's own state. */
         HEARTBEAT,
         /**
-         * Asks whether it may yield. Heartbeats can be old, so only an answer shows that the other side still exists.
+         * Asks for permission to yield to the other member's side. A heartbeat can be stale, so only an answer shows
+         * that the other side still exists.
          */
         ASK_TO_YIELD,
-        /** Allows the other one to yield. */
+        /** Permits the other member to yield to this member's side. */
         GRANT_YIELD,
-        /** Suspects the other one, which is in its view but has continued on another timeline. */
+        /** Suspects the other member, which is in this member's view but has continued on another timeline. */
         SUSPECT
     }
 
-    /** Chooses a reply. */
+    /** Decides how to reply to a heartbeat or to a request to yield. */
     public interface Policy {
         Reply decide(PeerSummary from, Heartbeat theirs, long nowNanos);
     }
@@ -70,18 +71,19 @@ public final class Heartbeats implements MembershipListener {
     }
 
     public void tick(long nowNanos) {
-        // The tick that sent the last heartbeat may have been later than this one is.
+        // Allows for jitter, because the tick that sent the last heartbeat may have been delayed more than this tick.
         long slackNanos = intervalNanos / 4;
         for (Peer peer : peers.all()) {
-            // To a member, any frame is a sign of life. Other nodes need to know this member's view, and so does a
-            // member now and then.
+            // A member takes any frame as a sign of life, and needs a heartbeat with this member's view only
+            // occasionally. Other nodes need that view at every interval.
             boolean silent = nowNanos - peer.lastSentNanos() + slackNanos >= intervalNanos;
             boolean isDue = nowNanos - peer.lastHeartbeatNanos() + slackNanos
                     >= (peer.isMember() ? MEMBER_INTERVAL_FACTOR : 1) * intervalNanos;
             if (peer.isOutboundUp() && (peer.isMember() && silent || isDue)) {
                 peer.heartbeatSent(nowNanos);
                 if (peer.hasDeparted() || peer.isSuspected()) {
-                    // It may have forgotten this member and closed its link to here. Without that link it can't answer.
+                    // The peer may have forgotten this member and closed its link to this member, without which it
+                    // can't answer.
                     sendWithAddress(peer, nowNanos);
                 } else {
                     send(peer, nowNanos);
@@ -95,7 +97,10 @@ public final class Heartbeats implements MembershipListener {
         sendNow();
     }
 
-    /** Sends a heartbeat to all linked members immediately, since something changed that they wait for. */
+    /**
+     * Sends a heartbeat to all linked members immediately, because they are waiting for a change that has just
+     * happened.
+     */
     public void sendNow() {
         for (Peer peer : peers.members()) {
             if (peer.isOutboundUp()) {
@@ -105,8 +110,8 @@ public final class Heartbeats implements MembershipListener {
     }
 
     /**
-     * Records the view in a member's heartbeat, and replies as the policy decides. The policy sees the previous view of
-     * the sender.
+     * Records the view in a member's heartbeat, and replies as the policy decides. The policy still sees the view that
+     * the sender had reported before.
      */
     public void onHeartbeat(Peer from, Heartbeat theirs, Policy policy, long nowNanos) {
         if (theirs.copy().isMember()) {
@@ -123,7 +128,7 @@ public final class Heartbeats implements MembershipListener {
     }
 
     private void reply(Peer peer, Heartbeat theirs, Reply reply, long nowNanos) {
-        // Every reply contains the digest of that view.
+        // The sender's view is recorded first, because every reply contains the digest of that view.
         peer.setView(theirs.timeline(), theirs.number());
         switch (reply) {
             case NONE -> {}
@@ -140,13 +145,19 @@ public final class Heartbeats implements MembershipListener {
         }
     }
 
-    /** Sends a heartbeat to a node that may have no link to this one, with the address at which it can connect back. */
+    /**
+     * Sends a heartbeat to a node that may have no link to this node, together with the address at which it can connect
+     * back.
+     */
     public void sendWithAddress(Peer peer, long nowNanos) {
         sender.send(peer.id, FrameKind.APPROACH, new ByteWriter().putText(peer.path().address), nowNanos);
         send(peer, nowNanos);
     }
 
-    /** The others have formed a view without this member, and may have closed their links to it. */
+    /**
+     * Asks the members of this member's last view to connect back, because they have formed a view without this member
+     * and may have closed their links to it.
+     */
     public void contactFormerMembers(long nowNanos) {
         peers.members().stream().filter(Peer::isOutboundUp).forEach(peer -> sendWithAddress(peer, nowNanos));
     }
@@ -170,10 +181,10 @@ public final class Heartbeats implements MembershipListener {
                 storage.snapshotMillis());
     }
 
-    /** This member's state and its side of a possible partition, as its heartbeats report them. */
+    /** Returns this member's copy of the state and its side of a possible partition, as its heartbeats report them. */
     public StateCopy ownSide() {
         View view = state.view();
-        // Members that this one suspects don't count when two timelines compare their sizes.
+        // Crashed and suspected members don't count towards this side's size when two timelines are compared.
         long now = context.now();
         long gone = peers.members().stream()
                 .filter(member -> member.hasCrashed() || detector.suspects(member, now))

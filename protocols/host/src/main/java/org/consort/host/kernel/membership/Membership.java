@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes this member's view and epoch, and publishes each change to the {@link MembershipListener}s. It knows none of
- * them. Group's thread.
+ * Carries out all changes of this member's view and epoch, from bootstrapping or joining the group to stack changes,
+ * and publishes each change to the {@link MembershipListener}s. It does not depend on any specific listener. Runs on
+ * the group's thread.
  */
 public final class Membership {
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
@@ -78,8 +79,8 @@ public final class Membership {
     }
 
     /**
-     * Bootstraps the group with the state that the models have. It must know neither this index nor this ordinal, nor
-     * any later one.
+     * Bootstraps the group with the state that the models already have. That state must not refer to the given index or
+     * ordinal, or to any later one.
      */
     public void bootstrap(long timeline, long index, int ordinal) {
         Member self = context.introduction();
@@ -104,8 +105,8 @@ public final class Membership {
     }
 
     /**
-     * Returns true once a joiner is known to be able to run the group's protocol. After a failure it tells the user
-     * why, and tries again later.
+     * Prepares the group's protocol at a joiner, and returns true once it is certain that the joiner can run it. After
+     * a failure, it reports the reason to the user, and tries again later.
      */
     public boolean prepareProtocol() {
         ResolvedStack stack = state.stack();
@@ -125,7 +126,7 @@ public final class Membership {
         }
     }
 
-    /** This node has caught up with the log, and asks to be admitted. */
+    /** Notifies the listeners that this node has caught up with the log, and is about to ask to be admitted. */
     public void caughtUp() {
         for (MembershipListener listener : listeners) {
             listener.caughtUp();
@@ -133,9 +134,9 @@ public final class Membership {
     }
 
     /**
-     * The group has admitted this node with this view.
+     * Enters the view with which the group has admitted this node, and starts the protocol.
      *
-     * @param early frames of the protocol that arrived before the view
+     * @param early protocol frames that arrived before the view
      */
     public void join(View view, EarlyFrames early) {
         applier.install(view);
@@ -159,16 +160,20 @@ public final class Membership {
         epochs.replicas(present, nowNanos);
     }
 
-    /** The protocol that was resumed from this node's log has installed a view with this node. */
+    /**
+     * Enters a view that contains this node, and that was installed by the protocol which was resumed from this node's
+     * log.
+     */
     public void enter(View view) {
         applier.install(view);
         start(view, state.epoch(), false);
     }
 
     /**
-     * Continues alone with the retained state that was taken over.
+     * Continues the group as its only member, with the retained state that was just restored.
      *
-     * @param isForced whether an operator wants that; else no node is in the group any more
+     * @param isForced true if an operator has requested that, and false if it happens because no node is in the group
+     *     any more
      */
     public void continueAlone(long timeline, boolean isForced) {
         state.vote().forget();
@@ -219,7 +224,7 @@ public final class Membership {
 
     // ---- later views
 
-    /** The protocol has installed a view. */
+    /** Applies a view that the protocol has installed, and notifies the listeners. */
     public void install(View view) {
         View before = state.view();
         applier.install(view);
@@ -237,8 +242,8 @@ public final class Membership {
     }
 
     /**
-     * The view stays the same, but its members have the addresses of another transport. {@link #beginEpoch} publishes
-     * that.
+     * Updates the current view with its members' addresses on another transport. The listeners are notified by
+     * {@link #beginEpoch}.
      */
     public void moved(View same) {
         applier.moved(same);
@@ -246,7 +251,10 @@ public final class Membership {
 
     // ---- later epochs
 
-    /** Stops the protocol, and starts that of the current stack after the last entry, in the current view. */
+    /**
+     * Stops the current protocol instance, and starts an instance for the current stack after the last entry, in the
+     * current view.
+     */
     public void beginEpoch(Cause cause, long nowNanos) {
         epochs.advance(state.stack(), state.view(), state.lastIndex(), nowNanos);
         for (MembershipListener listener : listeners) {
@@ -256,12 +264,12 @@ public final class Membership {
     }
 
     /**
-     * Delivers what this member holds, and returns the number of entries. A member may hold a view without itself,
-     * which was not decided. It can't enter that view and continue: then it stays in the one before, and blocks of
-     * members that joined later can't be applied.
+     * Applies the entries that this member's protocol holds but has not delivered, and returns their number. They may
+     * include an undecided view without this member. The member can't enter that view and continue, so it stays in the
+     * previous view, and skips the blocks of members that joined later.
      *
      * @param timeline the timeline on which this member continues. The held views are installed on it, because they may
-     *     be undecided: the old timeline may give their numbers to other views
+     *     be undecided, and the old timeline may give their numbers to other views
      * @param isSeeking whether this node is recovering the group from its log, and so is in none of these views
      */
     public int salvage(UndeliveredTail held, long timeline, boolean isSeeking) {
@@ -275,7 +283,8 @@ public final class Membership {
                 }
             } else if (entry instanceof UndeliveredTail.Ordered ordered && applier.knows(ordered.block())) {
                 int next = ordered.block().level() == Delivery.ATOMIC ? 1 : 0;
-                // Members out of reach may have given receipts of the present epoch for other entries.
+                // The block is delivered in the next epoch, because unreachable members may have issued receipts for
+                // other entries at these indexes in the current epoch.
                 applier.deliver(ordered.block(), state.lastIndex() + next, state.epoch() + 1);
             }
         }
@@ -307,10 +316,10 @@ public final class Membership {
     }
 
     /**
-     * The version of the protocol that this member waited for is available. Its instance begins; at a joiner it begins
-     * with the first view that has the joiner in it.
+     * Replaces the stand-in with the protocol version that has become available. At a member, the new instance starts
+     * now; at a joiner, it starts with the first view that contains the joiner.
      *
-     * @throws IllegalArgumentException if it refuses the settings
+     * @throws IllegalArgumentException if the new version rejects the group's settings
      */
     public void replaceProtocol(long nowNanos) {
         ProtocolStack named = state.namedStack();
@@ -337,8 +346,9 @@ public final class Membership {
     // ---- the end
 
     /**
-     * Ends this member without the protocol. The others learn that this incarnation has ended permanently, which is as
-     * good as proof of a crash. The last living member of a view stays, since the group's state would be lost with it.
+     * Ends this member without leaving through the protocol. The other members learn that this incarnation has ended
+     * permanently, which is equivalent to proof of a crash. The last live member of a view stays instead, because the
+     * group's state would be lost with it.
      */
     public void endUnlessAlone(String why) {
         if (context.isServing() && peers.members().stream().allMatch(Peer::hasCrashed)) {

@@ -11,8 +11,9 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.spi.ByteWriter;
 
 /**
- * The other nodes, as joins, merges and recoveries see them. These read summaries, ask for links and send frames. They
- * can't change a node's role or the evidence of its failure. Group's thread.
+ * A restricted facade over the other nodes, for the components that handle joins, merges and recoveries. They can read
+ * summaries, request links and send frames, but can't change a node's role or the evidence of its failure. Used on the
+ * group's thread.
  */
 public final class PeerLinks {
 
@@ -24,12 +25,12 @@ public final class PeerLinks {
         this.sender = sender;
     }
 
-    /** Empty if this member does not know the node. */
+    /** Returns a summary of the given node, or empty if this member does not know it. */
     public Optional<PeerSummary> find(MemberId id) {
         return Optional.ofNullable(peers.find(id)).map(PeerSummary::of);
     }
 
-    /** Whether the node is unknown, has crashed or refuses connections. */
+    /** Returns true if the node is unknown, has crashed or refuses connections. */
     public boolean isGone(MemberId id) {
         return find(id).map(PeerSummary::isGone).orElse(true);
     }
@@ -39,12 +40,12 @@ public final class PeerLinks {
         return peers.pathTo(id);
     }
 
-    /** Stays connected to a node until this time. A member of the view keeps its current path. */
+    /** Keeps a link to a node until the given time. A member of the view keeps its current network path. */
     public PeerSummary keepUntil(MemberId id, NetworkPath path, String address, long untilNanos) {
         return PeerSummary.of(peers.keepUntil(id, path, address, untilNanos));
     }
 
-    /** Stays connected at the known address. */
+    /** Keeps the link to a node, at its known address, until the given time. */
     public void extend(MemberId id, long untilNanos) {
         peers.keepUntil(id, pathTo(id), "", untilNanos);
     }
@@ -54,7 +55,7 @@ public final class PeerLinks {
         return sender.send(to, kind, body, nowNanos);
     }
 
-    /** The nodes whose links are up. */
+    /** Returns the nodes to which the outgoing link is up. */
     public List<PeerSummary> linked() {
         return peers.all().stream()
                 .filter(Peer::isOutboundUp)

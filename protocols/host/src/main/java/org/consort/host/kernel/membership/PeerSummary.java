@@ -9,7 +9,7 @@ import org.consort.host.kernel.peers.Peer;
 /**
  * An immutable copy of what this member knows about another node. {@link Peer} defines the components.
  *
- * @param viewNumber of the last view that the node has reported; 0 if none
+ * @param viewNumber the number of the last view that the node has reported; 0 if none
  */
 public record PeerSummary(
         MemberId id,

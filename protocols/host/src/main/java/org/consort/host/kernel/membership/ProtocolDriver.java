@@ -24,8 +24,8 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.Protocol;
 
 /**
- * Gives the protocol instances their input: frames, the blocks that wait to be ordered, and what is known about links
- * and failures. Group's thread.
+ * Feeds the protocol instances with their input: incoming frames, the blocks that wait to be ordered, and events about
+ * links and failures. Runs on the group's thread.
  */
 public final class ProtocolDriver implements MembershipListener {
 
@@ -56,7 +56,10 @@ public final class ProtocolDriver implements MembershipListener {
         this.submissions = submissions;
     }
 
-    /** A frame of a protocol. */
+    /**
+     * Passes a protocol frame to the instance of its epoch, or buffers it if that instance has not started yet. Ends
+     * this member if the buffer is full.
+     */
     public void frame(FrameOrigin frame, Slab slab, int offset, int length) {
         if (context.hasEnded()) {
             return;
@@ -89,8 +92,8 @@ public final class ProtocolDriver implements MembershipListener {
     }
 
     /**
-     * Replays the frames that arrived before their epoch had begun here. Only then does it report which members are
-     * gone.
+     * Replays the frames that arrived before their epoch had begun at this member. Only afterwards does it report the
+     * suspected and crashed members to the new instance.
      */
     public void replayEarly(long now) {
         early.replay(this::earlyFrame);
@@ -154,7 +157,10 @@ public final class ProtocolDriver implements MembershipListener {
         }
     }
 
-    /** Each report may install a view without the peer. */
+    /**
+     * Marks a fact about a crashed member as reported, and returns true if it is new. Membership is checked each time,
+     * because each report may make the protocol install a view without the peer.
+     */
     private static boolean isUnreportedCrash(Peer peer, Fact fact) {
         return peer.isMember() && peer.hasCrashed() && peer.markReported(fact, true);
     }
@@ -162,7 +168,8 @@ public final class ProtocolDriver implements MembershipListener {
     /** Submits the waiting blocks to the protocol, as long as it accepts them. They carry this member's ordinal. */
     public void submitWaiting(int ordinal, long now) {
         Protocol protocol = epochs.protocolOrNull();
-        // A protocol instance whose epoch has ended would take blocks that belong to the next one.
+        // Nothing is submitted to an instance whose epoch has ended, because the waiting blocks belong to the next
+        // epoch.
         if (protocol == null || epochs.isEnding()) {
             return;
         }
@@ -171,7 +178,7 @@ public final class ProtocolDriver implements MembershipListener {
         submissions.blockBytes(blockBytes);
         for (Delivery level : LEVELS) {
             while (protocol.canSubmit()) {
-                // A joiner gets only the log, so other messages are not limited.
+                // Only atomic messages are throttled, because a joiner only has to catch up with the log.
                 boolean isLogged = level == Delivery.ATOMIC;
                 int maxBytes = Math.min(blockBytes, isLogged ? pacer.allowedBytes(now) : Block.LIMIT_BYTES);
                 Optional<Block> block = maxBytes == 0 ? Optional.empty() : submissions.take(level, ordinal, maxBytes);
@@ -187,7 +194,7 @@ public final class ProtocolDriver implements MembershipListener {
         submissions.settle();
     }
 
-    /** Releases the early frames. */
+    /** Releases the buffered frames of epochs that have not begun. */
     public void close() {
         early.close();
     }

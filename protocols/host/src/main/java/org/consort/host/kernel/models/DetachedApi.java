@@ -7,9 +7,9 @@ import org.consort.Outcome;
 import org.consort.spi.ValueFuture;
 
 /**
- * Answers the calls of a model's API between two versions of its bundle.
+ * Answers the calls to a model's API while its bundle is being updated, so that no version is available.
  *
- * @param rejection the outcome of the calls that have no result
+ * @param rejection the failure for the calls that have no stored result
  * @param results the last results of the old version, by method name
  */
 record DetachedApi(Outcome.NotExecuted<?> rejection, Map<String, Object> results) {

@@ -16,8 +16,9 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * The APIs of a group's models. They stay valid for as long as the group exists, across incarnations of the member and
- * versions of the models. Any thread.
+ * Holds a group's models at this node, each in a slot, and provides their API objects. The API objects stay valid for
+ * as long as the group exists, across incarnations of the member and versions of the models. May be used from any
+ * thread.
  */
 public final class GroupModels {
 
@@ -44,9 +45,9 @@ public final class GroupModels {
     }
 
     /**
-     * Creates a model that the group does not have yet. Calls must not overlap.
+     * Creates a model that the group does not use yet. This method must not be called concurrently.
      *
-     * @throws IllegalArgumentException if it refuses its settings
+     * @throws IllegalArgumentException if the model rejects its settings
      */
     public ModelSlot install(ModelFactory factory) {
         Optional<ModelSlot> earlier = slot(factory.name());
@@ -66,7 +67,9 @@ public final class GroupModels {
         onChange = action;
     }
 
-    /** The model that the last member to end has found in a log or a snapshot, and did not have. */
+    /**
+     * Returns the name of a model that the last incarnation needed for a log or a snapshot, and that was not installed.
+     */
     public Optional<String> missingModel() {
         return missingModel;
     }
@@ -83,7 +86,7 @@ public final class GroupModels {
         return slots;
     }
 
-    /** The API object of this type. */
+    /** Returns the API object of the given type, if a model provides it. */
     public Optional<Object> api(Class<?> type) {
         return slots.stream()
                 .filter(slot -> slot.type().equals(type))
@@ -91,14 +94,14 @@ public final class GroupModels {
                 .findFirst();
     }
 
-    /** The API objects of the group's models, by type. */
+    /** Returns the API objects of the models that the group uses, by type. */
     public Map<Class<?>, Object> apis() {
         Map<Class<?>, Object> all = new LinkedHashMap<>();
         slots.stream().filter(ModelSlot::isEnabled).forEach(slot -> all.put(slot.type(), slot.api()));
         return all;
     }
 
-    /** The name and the wire version of each of the group's models. */
+    /** Returns the name and the wire version of each model that the group uses. */
     public List<String> versions() {
         return slots.stream()
                 .filter(ModelSlot::isEnabled)
@@ -110,12 +113,15 @@ public final class GroupModels {
         return slots.get(number);
     }
 
-    /** The slot of a model. */
+    /** Returns the slot of the model with the given name, if there is one. */
     public Optional<ModelSlot> slot(String name) {
         return slots.stream().filter(slot -> slot.name().equals(name)).findFirst();
     }
 
-    /** Names of the models that are missing while their bundles are updated: without them, no incarnation can start. */
+    /**
+     * Returns the names of the models that are missing while their bundles are updated. No incarnation can start
+     * without them.
+     */
     public List<String> absent() {
         return slots.stream()
                 .filter(slot -> slot.isEnabled() && slot.model().isEmpty())
@@ -124,8 +130,8 @@ public final class GroupModels {
     }
 
     /**
-     * Creates the state machines of one incarnation, in the state before any entry, with a stand-in for each missing
-     * model of the group. Group's thread.
+     * Creates the empty state machines for one incarnation, with a stand-in for each model of the group that is
+     * missing. Must be called on the group's thread.
      */
     public StateMachineLookup machines(BiFunction<Integer, Integer, StateMachineContext> contexts) {
         List<StateMachineLookup.Model> machines = new ArrayList<>();
@@ -141,7 +147,10 @@ public final class GroupModels {
         return new StateMachineLookup(machines);
     }
 
-    /** Whether a setting replaces the memory budget for the state of the model in this slot. */
+    /**
+     * Returns true if an explicit setting, instead of the memory budget, limits the state of the model in the given
+     * slot.
+     */
     public boolean hasOwnLimit(int slot) {
         return settings.values().containsKey(slots.get(slot).name() + ".limit.bytes");
     }

@@ -25,8 +25,8 @@ import org.consort.host.kernel.submission.SubmissionQueue;
 import org.consort.spi.model.MemoryBudget;
 
 /**
- * The models of one incarnation of the member: creates their state machines and contexts, and runs their timers.
- * Group's thread.
+ * Manages the models for one incarnation of the member: it creates their state machines and contexts, restores them
+ * from snapshots, and runs their timers. Runs on the group's thread.
  */
 public final class MemberModels {
 
@@ -44,7 +44,7 @@ public final class MemberModels {
     private boolean used;
     private boolean isRestoring;
 
-    /** Reads a snapshot into state machines. Transfer executor. */
+    /** Restores a snapshot into state machines. It is called on the transfer executor. */
     public interface Source<T> {
         T restore(StateMachineLookup machines) throws IOException;
     }
@@ -66,12 +66,15 @@ public final class MemberModels {
         this.votes = votes;
     }
 
-    /** Creates the state machines, in the state before any entry. */
+    /** Creates new, empty state machines. */
     public void start() {
         applier.replaceModels(() -> models.machines(this::newContext));
     }
 
-    /** Makes sure that nothing was restored into the state machines yet, before a snapshot is. */
+    /**
+     * Prepares for restoring a snapshot. If the state machines may already contain restored state, replaces them with
+     * empty ones.
+     */
     public void renew() {
         if (used) {
             timers.clear();
@@ -80,7 +83,10 @@ public final class MemberModels {
         used = true;
     }
 
-    /** Restores new state machines from a local snapshot. Nothing else may use them until one of the callbacks runs. */
+    /**
+     * Restores a local snapshot into empty state machines, on the transfer executor. Nothing else may use the state
+     * machines until one of the callbacks runs.
+     */
     public <T> void restore(Source<T> source, Consumer<T> then, Consumer<Throwable> failed) {
         renew();
         isRestoring = true;
@@ -104,7 +110,10 @@ public final class MemberModels {
         return isRestoring;
     }
 
-    /** Whether something may have been restored into the state machines. A new group must not begin with that. */
+    /**
+     * Returns true if state may have been restored into the state machines. A new group must not be bootstrapped with
+     * them.
+     */
     public boolean isUsed() {
         return used;
     }
@@ -114,8 +123,8 @@ public final class MemberModels {
     }
 
     /**
-     * Records which models the group has. Only a member can tell that it lacks one: others may not have reached the end
-     * of the log.
+     * Enables or disables each model according to the group's version levels. Only a member disables models, because a
+     * node that is still joining may not have reached the end of the log.
      */
     public void followLevels() {
         for (ModelSlot slot : models.slots()) {
@@ -126,11 +135,11 @@ public final class MemberModels {
                 slot.setEnabled(isEnabled);
             }
         }
-        // By then, an added model has its first view.
+        // The change is announced in a separate task, so that an added model has received its first view by then.
         context.execute(models::changed);
     }
 
-    /** Names and wire versions of the models and the host, in the form of {@link ModuleVersion}. */
+    /** Returns the names and wire versions of the models and the host, in the form of {@link ModuleVersion}. */
     public List<String> versions() {
         return applier.models().versions().entrySet().stream()
                 .map(each -> new ModuleVersion(each.getKey(), each.getValue()).toString())
@@ -149,14 +158,17 @@ public final class MemberModels {
         return made;
     }
 
-    /** The conditions of all state machines. Any thread. */
+    /** Returns the conditions that all state machines have raised. May be called from any thread. */
     public List<Group.Condition> conditions() {
         return conditions.values().stream()
                 .flatMap(each -> each.shown().stream())
                 .toList();
     }
 
-    /** Tells the listeners once about any number of changes. Any thread. */
+    /**
+     * Schedules one notification of the listeners, however many conditions change in the meantime. May be called from
+     * any thread.
+     */
     private void announceConditions() {
         if (isAnnouncementDue.compareAndSet(false, true)) {
             context.execute(() -> {
@@ -166,15 +178,19 @@ public final class MemberModels {
         }
     }
 
-    /** The context of the state machine that serves this slot. */
+    /** Returns the context of the state machine that serves the given slot. */
     public ModelContext context(int slot) {
         return Objects.requireNonNull(contexts.get(slot));
     }
 
-    /** Why the group's version level does not allow this submission; empty if it does. Any thread. */
+    /**
+     * Returns the refusal if the group's version level does not allow the submission, or empty if it does. May be
+     * called from any thread.
+     */
     Optional<Outcome.NotExecuted<?>> levelRefusal(int slot, ByteBuffer payload) {
         if (context.isJoining()) {
-            // The level is not known yet, and the queue may open at any moment.
+            // Refuses here, because the level is not known yet, and the submission queue may open at any moment and
+            // accept an unchecked entry.
             return Optional.of(
                     new Outcome.NotExecuted<>(Outcome.Reason.NOT_A_MEMBER, "this node is not in the group yet"));
         }

@@ -20,7 +20,10 @@ import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.protocol.Tally;
 
-/** A state machine's access to the host, for one incarnation of the member. */
+/**
+ * The context through which one state machine uses the host, for example to submit entries, read and set timers. It is
+ * valid for one incarnation of the member.
+ */
 public final class ModelContext implements StateMachineContext {
 
     private static final long RETRY_NANOS = 100_000_000L;
@@ -63,18 +66,24 @@ public final class ModelContext implements StateMachineContext {
         this.target = target;
     }
 
-    /** From now on, submissions are rejected with this, if it is present: all, or all but the machine's own. */
+    /**
+     * Rejects submissions with the given outcome from now on, or accepts them again if it is empty. If
+     * {@code sparesOwnEntries} is true, the state machine's own entries are still accepted.
+     */
     public void refuse(Optional<Outcome.NotExecuted<?>> with, boolean sparesOwnEntries) {
         ownRefusal = sparesOwnEntries ? Optional.empty() : with;
         refusal = with;
     }
 
-    /** True if a submission that was not refused may still be on its way into the submission queue. */
+    /** Returns true if a submission that was not refused may still be on its way into the submission queue. */
     public boolean isEntered() {
         return entering.get() > 0;
     }
 
-    /** The machine is gone: its tasks, answers, timers and conditions are dropped. */
+    /**
+     * Closes this context because its state machine has stopped. Its later tasks, answers and timers are ignored, and
+     * its conditions are cleared.
+     */
     public void close() {
         over = true;
         conditions.close();
@@ -115,7 +124,7 @@ public final class ModelContext implements StateMachineContext {
         submit(copy, Delivery.ATOMIC, true).thenAccept(outcome -> {
             if (outcome instanceof Outcome.NotExecuted<?> refused
                     && (awaitsLevel || refused.reason().isRetryable())) {
-                // A member that has ended drops the task.
+                // The retries stop when the member ends, because the task is then dropped.
                 context.environment()
                         .after(
                                 RETRY_NANOS,
@@ -132,7 +141,8 @@ public final class ModelContext implements StateMachineContext {
             return;
         }
         reads.ask(outcome -> {
-            // A machine whose state was saved meanwhile, for an update, gets nothing from the log any more.
+            // The refusal is checked again, because a state machine whose state was meanwhile saved for an update no
+            // longer receives entries.
             Optional<Outcome.NotExecuted<?>> busy = refusal;
             if (outcome instanceof Outcome.Done && busy.isPresent()) {
                 callback(() -> then.accept(busy.get().asFailure()));

@@ -19,15 +19,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The object that users hold of a model whose API is an interface: forwards calls to the installed version of the
- * model. Whatever users have registered is registered with the next version again, so that neither they nor this object
- * keep a class of the old one. Thread-safe.
+ * Implements the dynamic proxy that users hold for a model whose API is an interface. It forwards calls to the
+ * installed version of the model, so the proxy stays valid across bundle updates. Registrations that users have made,
+ * such as listeners, are repeated with the next version, so that neither the users nor this object keep a class of the
+ * old version. Thread-safe.
  */
 public final class ModelProxy implements InvocationHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ModelProxy.class);
 
-    /** A call that registered something, until the registration is closed. */
+    /**
+     * A recorded call that has returned a registration. It is repeated with each new version until the registration is
+     * closed.
+     */
     private final class ActiveRegistration implements Registration {
         final Method method;
         final Object @Nullable [] arguments;
@@ -65,7 +69,10 @@ public final class ModelProxy implements InvocationHandler {
         this.proxy = Proxy.newProxyInstance(type.getClassLoader(), interfaces(type, api), this);
     }
 
-    /** The API type, and the public interfaces that come from the same bundle and therefore also outlive an update. */
+    /**
+     * Returns the interfaces for the proxy: the API type, and the API object's other public interfaces that come from
+     * the same bundle as that type, and therefore also outlive an update.
+     */
     private static Class<?>[] interfaces(Class<?> type, Object api) {
         Set<Class<?>> all = new LinkedHashSet<>(List.of(type));
         for (Class<?> other : api.getClass().getInterfaces()) {
@@ -77,17 +84,20 @@ public final class ModelProxy implements InvocationHandler {
         return all.toArray(new Class<?>[0]);
     }
 
-    /** A proxy for this type, if it is an interface. */
+    /** Creates a proxy for the given API type, or returns empty if the type is not an interface. */
     public static Optional<ModelProxy> of(String name, Class<?> type, Object api) {
         return type.isInterface() ? Optional.of(new ModelProxy(name, type, api)) : Optional.empty();
     }
 
-    /** The proxy object that users hold. */
+    /** Returns the proxy object that users hold. */
     public Object proxy() {
         return proxy;
     }
 
-    /** Removes the old version. Until the next one serves, methods return these results, by name, or are rejected. */
+    /**
+     * Detaches the old version. Until the next version serves, each method returns the given result for its name, or
+     * else fails with the rejection.
+     */
     public void leave(Outcome.NotExecuted<?> rejection, Map<String, Object> results) {
         synchronized (registrations) {
             api = Optional.empty();
@@ -96,7 +106,10 @@ public final class ModelProxy implements InvocationHandler {
         }
     }
 
-    /** Adds the next version, and repeats with it what users have registered. It does not answer calls yet. */
+    /**
+     * Attaches the next version, and repeats the users' registrations with it. It does not receive other calls until
+     * {@code serve} is called.
+     */
     public void enter(Object next) {
         synchronized (registrations) {
             api = Optional.of(next);
@@ -114,7 +127,7 @@ public final class ModelProxy implements InvocationHandler {
         }
     }
 
-    /** The next version answers calls from now on. */
+    /** Forwards calls to the new version from now on. */
     public void serve() {
         synchronized (registrations) {
             target = api.orElse(target);
@@ -131,8 +144,8 @@ public final class ModelProxy implements InvocationHandler {
         }
         Object current = target;
         if (method.isDefault() && isInherited(current, method)) {
-            // A default method calls others. What it keeps has to refer to the object that users hold, not to this
-            // version.
+            // A default method is invoked on the proxy. It calls other methods, and any reference that it keeps must be
+            // to the proxy, not to this version.
             return InvocationHandler.invokeDefault(self, method, arguments);
         }
         return current instanceof DetachedApi detached ? detached.call(method) : call(current, method, arguments);

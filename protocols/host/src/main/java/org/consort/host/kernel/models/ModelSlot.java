@@ -18,7 +18,10 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** The slot of one model in a group at this node. It stays while versions of the model come and go. Any thread. */
+/**
+ * The place of one model in a group at this node. It holds the currently installed version of the model and the API
+ * object that users hold, and it outlives updates of the model's bundle. May be used from any thread.
+ */
 public final class ModelSlot {
 
     private final String name;
@@ -32,16 +35,16 @@ public final class ModelSlot {
     private Optional<ModelFactory> factory;
     private Optional<Model> model;
 
-    /** Weak, so that its bundle can be unloaded. */
+    /** The last version that has failed. The reference is weak, so that its bundle can be unloaded. */
     private WeakReference<@Nullable ModelFactory> rejected = new WeakReference<>(null);
 
     private Object api;
     private final ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
 
     /**
-     * Creates the model for the first time.
+     * Creates the slot, and the first version of its model.
      *
-     * @throws IllegalArgumentException if it refuses its settings
+     * @throws IllegalArgumentException if the model rejects its settings
      */
     ModelSlot(int number, ModelFactory factory, Settings settings, Group group) {
         this.number = number;
@@ -61,7 +64,9 @@ public final class ModelSlot {
         this.proxy = ModelProxy.of(name, type, api);
     }
 
-    /** The wire version of the installed version of the model, or of the last one if there is none now. */
+    /**
+     * Returns the wire version of the installed version of the model, or of the last version if none is installed now.
+     */
     public WireVersion wireVersion() {
         return version.wire();
     }
@@ -83,8 +88,8 @@ public final class ModelSlot {
     }
 
     /**
-     * Whether the group has this model, as far as this node knows. Until it has joined, it assumes so for the models
-     * that it started with.
+     * Returns true if the group uses this model, as far as this node knows. Until the node has joined, that is assumed
+     * for the models that it started with.
      */
     public boolean isEnabled() {
         return isEnabled;
@@ -94,39 +99,48 @@ public final class ModelSlot {
         isEnabled = now;
     }
 
-    /** A machine of the installed version, as the log sees it. */
+    /**
+     * Combines a state machine of the installed version with this slot's name, target and version, for applying the
+     * log.
+     */
     public StateMachineLookup.Model with(StateMachine machine) {
         return new StateMachineLookup.Model(name, target(), machine, version);
     }
 
-    /** The hash of its name, which entries carry. */
+    /** Returns the hash of the model's name, which log entries carry as their target. */
     public int target() {
         return Entries.hash(name);
     }
 
-    /** The API object that users hold. */
+    /** Returns the API object that users hold. */
     synchronized Object api() {
         return proxy.map(ModelProxy::proxy).orElse(api);
     }
 
-    /** The installed version. */
+    /** Returns the installed version of the model, or empty while there is none. */
     public synchronized Optional<Model> model() {
         return model;
     }
 
-    /** Whether it has a version other than the preferred version, which is null if none is installed. */
+    /**
+     * Returns true if this slot holds a version other than the preferred version. The argument is null if no version is
+     * installed.
+     */
     public synchronized boolean isOutdated(@Nullable ModelFactory preferred) {
         return factory.isPresent() && factory.get() != preferred;
     }
 
-    /** Whether another version can take over: its API must have exactly the type that users hold. */
+    /**
+     * Returns true if the given version can replace the current version. Its API must have exactly the type that users
+     * hold.
+     */
     public boolean isCompatibleWith(ModelFactory next) {
         return next.name().equals(name) && next.type().equals(type);
     }
 
-    /** Removes the installed version: nothing here refers to it any more. */
+    /** Removes the installed version, so that this slot no longer references it. */
     public synchronized void leave(Outcome.NotExecuted<?> refusal) {
-        // Without a model, the proxy keeps the results of the version that was removed before.
+        // If there is no model now, the proxy keeps the results of the version that was removed earlier.
         Optional<Map<String, Object>> results = model.map(Model::detach);
         proxy.ifPresent(p -> results.ifPresent(r -> p.leave(refusal, r)));
         factory = Optional.empty();
@@ -134,21 +148,21 @@ public final class ModelSlot {
         model = Optional.empty();
     }
 
-    /** Like {@link #leave}, for a version that has failed. */
+    /** Removes the installed version like {@link #leave}, and records that this version has failed. */
     public synchronized void reject(Outcome.NotExecuted<?> refusal) {
         rejected = new WeakReference<>(factory.orElse(null));
         leave(refusal);
     }
 
-    /** Whether this version has failed. It stays unused until its bundle is started again. */
+    /** Returns true if the given version has failed. It then stays unused until its bundle is started again. */
     public synchronized boolean hasRejected(ModelFactory installed) {
         return rejected.get() == installed;
     }
 
     /**
-     * Adds another version; {@link #serve} follows when its machine runs.
+     * Installs a new version of the model. {@link #serve} must be called when its state machine runs.
      *
-     * @throws IllegalArgumentException if it refuses the settings
+     * @throws IllegalArgumentException if the new version rejects the settings
      */
     public synchronized void enter(ModelFactory next) {
         Model made = next.create(settings, group);
@@ -159,7 +173,7 @@ public final class ModelSlot {
         proxy.ifPresent(p -> p.enter(made.api()));
     }
 
-    /** The new version answers calls from now on. */
+    /** Directs the users' calls to the new version from now on. */
     public synchronized void serve() {
         api = model.map(Model::api).orElse(api);
         proxy.ifPresent(ModelProxy::serve);

@@ -15,9 +15,10 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
 /**
- * The modules of a node, as one group sees them. A protocol that was here once always has a stand-in: its bundle may
- * vanish at any moment, even between a vote for it and its first epoch, and the group may learn of that only
- * afterwards. In a container, every missing protocol has a stand-in. Thread-safe.
+ * Gives one group access to the node's protocols, models and transports, and tracks which versions the group uses. A
+ * protocol that was ever installed always resolves at least to a stand-in: its bundle may vanish at any moment, even
+ * between a vote for it and its first epoch, and the group may learn of that only afterwards. In a container, every
+ * missing protocol has a stand-in. Thread-safe.
  */
 public final class GroupModules {
 
@@ -43,12 +44,12 @@ public final class GroupModules {
     }
 
     /**
-     * The transport of this name, under the group's security. Opens the transport if it is not open yet, which may take
-     * a while.
+     * Returns the transport with the given name, wrapped with the group's security. Opens the transport if it is not
+     * open yet, which may take a while.
      *
-     * @throws IllegalArgumentException if there is no such transport, with a list of the available ones; or if it would
-     *     expose the group
-     * @throws java.io.UncheckedIOException if it cannot open
+     * @throws IllegalArgumentException if there is no such transport, with a list of the available transports; or if
+     *     the transport would expose the group without protection
+     * @throws java.io.UncheckedIOException if the transport can't be opened
      */
     public UpdatableTransport transport(String name) {
         Transport transport =
@@ -73,14 +74,17 @@ public final class GroupModules {
     }
 
     /**
-     * Whether this node's configuration has the transport of this name. Only such a transport is opened when another
-     * node asks for it.
+     * Returns true if this node is configured with a transport of the given name. Only such a transport is opened at
+     * another node's request.
      */
     public boolean hasTransport(String name) {
         return registry.hasTransport(name) || hasReplaceable(name);
     }
 
-    /** The transports that the group has used at this node, and the open transports on which it may answer. */
+    /**
+     * Returns the transports that the group has used at this node, and the other open transports on which it may safely
+     * answer.
+     */
     public synchronized Map<String, Transport> openTransports() {
         Map<String, Transport> open = new TreeMap<>(transports);
         registry.openTransports().forEach((name, transport) -> {
@@ -91,28 +95,33 @@ public final class GroupModules {
         return open;
     }
 
-    /** Whether the group has used this transport, and waits for another version of it. */
+    /** Returns true if the group has used the given transport, and is waiting for a new version of it. */
     public synchronized boolean isTransportAway(String name) {
         return hasReplaceable(name) && replaceable(name).isAway();
     }
 
-    /** The transports that the group has used at this node, with or without an installed version. */
+    /**
+     * Returns the transports that the group has used at this node, whether or not a version of them is installed now.
+     */
     public synchronized List<UpdatableTransport> usedTransports() {
         return List.copyOf(transports.values());
     }
 
-    /** The installed version of a transport; empty if there is none, or if it would expose the group. */
+    /**
+     * Returns the installed version of a transport, or empty if there is none or it would expose the group without
+     * protection.
+     */
     public Optional<Transport> installedTransport(String name) {
         return Optional.ofNullable(registry.openTransports().get(name))
                 .filter(transport -> security.exposure(name, transport).isEmpty());
     }
 
-    /** Whether a transport still has a version that is no longer installed. */
+    /** Returns true if the given transport still uses a version that is no longer installed. */
     public boolean isOutdated(UpdatableTransport transport) {
         return !transport.isAway() && !transport.isOf(registry.openTransports().get(transport.name()));
     }
 
-    /** The preferred version of each installed model, by name. */
+    /** Returns the preferred version of each installed model, by name. */
     public SortedMap<String, ModelFactory> installedModels() {
         SortedMap<String, ModelFactory> all = new TreeMap<>();
         ownModels.forEach(factory -> all.put(factory.name(), factory));
@@ -120,12 +129,15 @@ public final class GroupModules {
         return all;
     }
 
-    /** If the caller of {@code join} has provided this module, it no longer counts as installed. */
+    /** Stops counting the given module as installed, if it is a model that the caller of {@code join} has provided. */
     public void withdraw(Object module) {
         ownModels.removeIf(own -> own == module);
     }
 
-    /** The protocol of this type if the group can use it now, or else its stand-in. */
+    /**
+     * Returns the protocol of the given type if the group can use it now, and otherwise a stand-in for it. Returns
+     * empty if the type is unknown and can't be installed later.
+     */
     public synchronized Optional<ProtocolFactory> protocol(String type) {
         WireVersion wire = expected.getOrDefault(type, givenUp.get(type));
         if (wire == null && !registry.isDynamic()) {
@@ -140,17 +152,20 @@ public final class GroupModules {
         return registry.protocol(type).filter(preferred -> preferred == protocols.get(type));
     }
 
-    /** The types of the protocols that are installed now, or are expected to come back; sorted. */
+    /** Returns the sorted types of the protocols that are installed now, or are expected to be installed again. */
     public synchronized List<String> protocolTypes() {
         return List.copyOf(expected.keySet());
     }
 
-    /** The types of the protocols that are installed now; sorted. */
+    /** Returns the sorted types of the protocols that are installed now. */
     public List<String> installedProtocolTypes() {
         return registry.protocolTypes();
     }
 
-    /** Forgets and returns the versions that were removed, or have a higher version beside them. */
+    /**
+     * Removes and returns the protocol versions in use that were uninstalled, or are superseded by a higher installed
+     * version.
+     */
     public synchronized List<ProtocolFactory> takeOutdatedProtocols() {
         List<ProtocolFactory> outdated =
                 protocols.values().stream().filter(each -> isAway(each.type())).toList();
@@ -158,7 +173,10 @@ public final class GroupModules {
         return outdated;
     }
 
-    /** Lets the group use the preferred version of a protocol. Returns false if the group still has some version. */
+    /**
+     * Lets the group use the preferred version of a protocol. Returns false if the group still holds a version of it,
+     * or none is installed.
+     */
     public synchronized boolean adoptProtocol(String type) {
         Optional<ProtocolFactory> next = registry.protocol(type).filter(any -> !protocols.containsKey(type));
         next.ifPresent(factory -> {
@@ -169,19 +187,19 @@ public final class GroupModules {
         return next.isPresent();
     }
 
-    /** No other version of this type is expected any more, unless the group has one already. */
+    /** Stops expecting a new version of the given protocol, unless the group already has one. */
     public synchronized void giveUp(String type) {
         if (!protocols.containsKey(type) && expected.containsKey(type)) {
             givenUp.put(type, expected.remove(type));
         }
     }
 
-    /** Whether the group can't use this protocol now. */
+    /** Returns true if the group can't use the given protocol now. */
     public synchronized boolean isAway(String type) {
         return usable(type).isEmpty();
     }
 
-    /** Whether this type is missing and not expected to come back. */
+    /** Returns true if the given protocol is missing, and is not expected to be installed again. */
     public synchronized boolean isGivenUp(String type) {
         return !expected.containsKey(type);
     }

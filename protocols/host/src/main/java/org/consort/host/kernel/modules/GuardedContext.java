@@ -14,8 +14,8 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 
 /**
- * Passes a protocol's calls to the host across a {@link ProtocolGuard}, unless they have no effect. Calls on the hot
- * path allocate nothing.
+ * Wraps the context that a protocol calls, so that each call into the host crosses the {@link ProtocolGuard}. Calls
+ * without side effects bypass the guard. Calls on the hot path allocate nothing.
  */
 record GuardedContext(HostContext host, ProtocolFactory factory, ProtocolGuard guard) implements HostContext {
 
@@ -168,7 +168,7 @@ record GuardedContext(HostContext host, ProtocolFactory factory, ProtocolGuard g
         run(() -> host.overwritten(block, firstIndex));
     }
 
-    // Any thread may call these two, so they must not touch the guard.
+    // Any thread may call the following two methods, so they must not touch the guard.
 
     @Override
     public void wakeUp() {

@@ -24,7 +24,10 @@ import org.consort.spi.protocol.VotingProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Passes the host's calls to a protocol across a {@link ProtocolGuard}. Calls on the hot path allocate nothing. */
+/**
+ * Wraps a protocol instance, so that each call from the host crosses the {@link ProtocolGuard}, which detects
+ * exceptions and hangs. Calls on the hot path allocate nothing.
+ */
 public final class GuardedProtocol implements DurableProtocol, VotingProtocol, EngineProtocol {
 
     private static final Logger LOG = LoggerFactory.getLogger(GuardedProtocol.class);
@@ -39,7 +42,10 @@ public final class GuardedProtocol implements DurableProtocol, VotingProtocol, E
         this.guard = guard;
     }
 
-    /** A protocol that can't release its resources must not keep its member from continuing or ending. */
+    /**
+     * Logs that a protocol has failed to release its resources. Such a failure must not keep the member from continuing
+     * or ending.
+     */
     public static void logCleanupFailure(Throwable e) {
         LOG.error("CONSORT-H120 a protocol failed to shut down, and may have leaked memory", e);
     }
@@ -52,7 +58,7 @@ public final class GuardedProtocol implements DurableProtocol, VotingProtocol, E
         guard.exit();
         guard.failed(factory, e);
         if (e instanceof MalformedException) {
-            // The host would take it for a bad frame, and continue.
+            // The exception is wrapped, because the host would otherwise mistake it for a bad frame, and continue.
             throw new IllegalStateException(
                     "a protocol may refuse input only in frames and records: " + e.getMessage(), e);
         }
@@ -96,7 +102,10 @@ public final class GuardedProtocol implements DurableProtocol, VotingProtocol, E
         }
     }
 
-    /** An exception does not count as a failure, because the member does not depend on the protocol yet. */
+    /**
+     * Prepares the protocol's engine, if it has one. An exception does not count as a failure of the protocol, because
+     * the member does not depend on the protocol yet.
+     */
     @Override
     public boolean prepare() throws IOException {
         guard.enter(factory);

@@ -7,11 +7,11 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.TransportFactory;
 
 /**
- * The modules a node is built with.
+ * The fixed set of modules with which a node is created.
  *
- * @param transports one of each type; a transport is opened when the first group asks for its type
- * @param protocols one of each type
- * @param abstractions models that every group of the node has
+ * @param transports one factory for each type; a transport is opened when the first group asks for its type
+ * @param protocols one factory for each type
+ * @param abstractions the models that every group of the node has
  */
 public record HostModules(
         Collection<? extends TransportFactory> transports,

@@ -14,7 +14,8 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * A protocol's factory that is asked for each constant only once, at a time when its failure does no harm. Thread-safe.
+ * Wraps a protocol's factory and caches its constant properties. Each is requested from the factory only once, at a
+ * time when a failure of the factory does no harm. Thread-safe.
  */
 public final class InstalledProtocol implements ProtocolFactory {
 
@@ -25,7 +26,7 @@ public final class InstalledProtocol implements ProtocolFactory {
     private final boolean isDeterministic;
     private final Map<Map<String, String>, Boolean> durability = new ConcurrentHashMap<>();
 
-    /** @param origin its bundle or class, for operators */
+    /** @param origin the factory's bundle or class, for messages to operators */
     public InstalledProtocol(ProtocolFactory factory, String origin) {
         this.factory = factory;
         this.origin = origin;
@@ -34,7 +35,7 @@ public final class InstalledProtocol implements ProtocolFactory {
         this.isDeterministic = factory.isDeterministic();
     }
 
-    /** Names a protocol and its origin, for operators. */
+    /** Returns a description of a protocol and its origin, for operators. */
     public static String describe(ProtocolFactory factory) {
         String origin = factory instanceof InstalledProtocol installed
                 ? installed.origin
@@ -42,7 +43,9 @@ public final class InstalledProtocol implements ProtocolFactory {
         return "protocol '" + factory.type() + "' (" + origin + ")";
     }
 
-    /** Says why an instance could not be created or {@linkplain EngineProtocol#prepare prepared}, for operators. */
+    /**
+     * Describes why an instance could not be created or {@linkplain EngineProtocol#prepare prepared}, for operators.
+     */
     public static String describeFailure(ProtocolFactory factory, Throwable e) {
         boolean isRefusal = e.getClass() == IOException.class || e.getClass() == IllegalArgumentException.class;
         return describe(factory) + " can't be created: " + (isRefusal ? e.getMessage() : e);
@@ -63,7 +66,9 @@ public final class InstalledProtocol implements ProtocolFactory {
         factory.validate(settings, view);
     }
 
-    /** Holds no lock while it asks, because the factory may hang. */
+    /**
+     * Returns the cached answer, or asks the factory. No lock is held during that call, because the factory may hang.
+     */
     @Override
     public boolean isDurable(Settings settings) {
         Boolean known = durability.get(settings.values());

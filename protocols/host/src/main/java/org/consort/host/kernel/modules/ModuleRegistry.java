@@ -7,37 +7,40 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 
-/** The source of a node's modules: fixed in a plain JVM, services that come and go in a container. Thread-safe. */
+/**
+ * The source of a node's modules (transports, protocols and models). They are fixed in a plain JVM. In a container,
+ * they are services that can be added and removed at any time. Thread-safe.
+ */
 public interface ModuleRegistry {
 
     /**
-     * The transport of this name; opens it if nothing has yet.
+     * Returns the transport with the given name, and opens it if it is not open yet.
      *
-     * @throws IllegalArgumentException if there is none; the message lists the available ones
-     * @throws java.io.UncheckedIOException if it cannot open
+     * @throws IllegalArgumentException if there is no such transport; the message lists the available transports
+     * @throws java.io.UncheckedIOException if the transport can't be opened
      */
     Transport transport(String name);
 
     /**
-     * Whether this node's configuration has a transport of this name. Only such a transport is opened when another node
-     * asks for it.
+     * Returns true if this node is configured with a transport of the given name. Only such a transport is opened at
+     * another node's request.
      */
     boolean hasTransport(String name);
 
-    /** The transports that are open now, by name. */
+    /** Returns the transports that are open now, by name. */
     Map<String, Transport> openTransports();
 
-    /** The protocols installed now; of two with the same type, the first is used. */
+    /** Returns the protocols that are installed now. Of two protocols with the same type, the first is used. */
     List<ProtocolFactory> protocols();
 
-    /** The protocol of this type, if it is installed now. */
+    /** Returns the protocol of the given type, if it is installed now. */
     default Optional<ProtocolFactory> protocol(String type) {
         return protocols().stream()
                 .filter(protocol -> protocol.type().equals(type))
                 .findFirst();
     }
 
-    /** The types of protocols installed now, sorted. */
+    /** Returns the sorted types of the protocols that are installed now. */
     default List<String> protocolTypes() {
         return protocols().stream()
                 .map(ProtocolFactory::type)
@@ -46,14 +49,14 @@ public interface ModuleRegistry {
                 .toList();
     }
 
-    /** The models installed now; of two with the same name, the first is used. */
+    /** Returns the models that are installed now. Of two models with the same name, the first is used. */
     List<ModelFactory> abstractions();
 
-    /** Whether a module that is missing now may be installed later. */
+    /** Returns true if a module that is missing now may be installed later. */
     default boolean isDynamic() {
         return false;
     }
 
-    /** The node is closed: closes what belongs to it alone. */
+    /** Closes the resources that belong to this node alone. Called when the node is closed. */
     void close();
 }

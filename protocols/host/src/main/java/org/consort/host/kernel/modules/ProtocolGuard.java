@@ -13,23 +13,23 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The boundary between one member and the code of its protocols. Every call in either direction crosses it. So it can
- * tell which protocol has thrown an exception or hangs, and can keep a hung thread from ever returning to the host. See
- * {@code docs/internals/adr/0062-faulty-protocols.md}.
+ * The boundary between one member and the code of its protocols, which isolates the member from a faulty protocol.
+ * Every call in either direction crosses it. So it can identify the protocol that has thrown an exception or hangs, and
+ * can keep a hung thread from ever returning to the host. See {@code docs/internals/adr/0062-faulty-protocols.md}.
  *
- * <p>Group's thread, except for the methods that are marked for the watchdog.
+ * <p>Used on the group's thread, except for the methods that are documented as called by the watchdog.
  */
 public final class ProtocolGuard {
 
     private final BiConsumer<ProtocolFactory, Throwable> onFailure;
 
     /**
-     * Odd while the thread is in a protocol's code. Writing it publishes the member's state, and the next two fields,
-     * to the watchdog.
+     * Counts the crossings of the boundary; it is odd while the thread is in a protocol's code. Writing it publishes
+     * the member's state, and the next two fields, to the watchdog.
      */
     private final AtomicLong crossings = new AtomicLong();
 
-    /** Counts the calls of protocols, and their deliveries. */
+    /** Counts the host's calls to protocols, and the protocols' deliveries. It stops growing if a protocol hangs. */
     private long progress;
 
     private @Nullable ProtocolFactory running;
@@ -44,15 +44,15 @@ public final class ProtocolGuard {
     }
 
     /**
-     * Has a factory check its settings.
+     * Lets a factory validate its settings.
      *
-     * @throws IllegalArgumentException if it refuses them, or fails in any other way
+     * @throws IllegalArgumentException if the factory rejects the settings, or fails in any other way
      */
     public void validate(ProtocolFactory factory, Settings settings, View view) {
         enter(factory);
         try {
             factory.validate(settings, view);
-            // An InstalledProtocol remembers the answer, so no later call can fail.
+            // Called here so that an InstalledProtocol caches the answer, and no later call can fail.
             factory.isDurable(settings);
         } catch (IllegalArgumentException e) {
             throw e;
@@ -74,7 +74,10 @@ public final class ProtocolGuard {
         }
     }
 
-    /** Creates a protocol that the member can do without. */
+    /**
+     * Creates a protocol that the member does not depend on yet. An exception does not count as a failure of the
+     * protocol.
+     */
     public Protocol prepare(ProtocolFactory factory, Settings settings, MemberId self, HostContext context) {
         enter(factory);
         try {
@@ -96,7 +99,7 @@ public final class ProtocolGuard {
         onFailure.accept(factory, cause);
     }
 
-    /** The host calls a protocol, or returns from one of its deliveries. */
+    /** Records that the host calls a protocol, or returns to it after a delivery. Both count as progress. */
     void enter(ProtocolFactory factory) {
         if (isClosed) {
             throw new IllegalStateException("the protocol has lost its thread");
@@ -105,15 +108,15 @@ public final class ProtocolGuard {
         reenter(factory);
     }
 
-    /** The host returns to a protocol. */
+    /** Records that the host returns to a protocol, without counting that as progress. */
     void reenter(ProtocolFactory factory) {
         running = factory;
         crossings.setRelease(crossings.getPlain() | 1);
     }
 
     /**
-     * A protocol returns to the host, or calls it. As in Dekker's algorithm, either this sees the fence, or
-     * {@link #fence} sees the crossing.
+     * Records that a protocol returns to the host, or calls it. Parks the thread forever if the guard is fenced. As in
+     * Dekker's algorithm, either this method sees the fence, or {@link #fence} sees the crossing.
      */
     void exit() {
         crossings.set((crossings.getPlain() | 1) + 1);
@@ -125,8 +128,8 @@ public final class ProtocolGuard {
     }
 
     /**
-     * The protocol that has neither returned nor delivered since the last sample, unless it waits for the host.
-     * Watchdog.
+     * Returns the protocol that has neither returned nor delivered anything since the last sample, unless it is waiting
+     * for the host. Called by the watchdog.
      */
     public Optional<ProtocolFactory> sample() {
         long now = crossings.get();
@@ -137,9 +140,9 @@ public final class ProtocolGuard {
     }
 
     /**
-     * Stops the thread forever when it next leaves a protocol. Watchdog.
+     * Makes the group's thread stop forever when it next leaves a protocol's code. Called by the watchdog.
      *
-     * @return true if it is in one now. The caller then owns the member
+     * @return true if the thread is in a protocol's code now. The caller then owns the member
      */
     public boolean fence() {
         isFenced = true;
@@ -147,7 +150,8 @@ public final class ProtocolGuard {
     }
 
     /**
-     * Refuses all further calls of protocols, which could block the watchdog too. Watchdog, once it owns the member.
+     * Rejects all further calls to protocols, because they could block the watchdog too. Called by the watchdog once it
+     * owns the member.
      */
     public void close() {
         isClosed = true;

@@ -18,10 +18,10 @@ import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * Stands in for a protocol while its bundle is missing: a member may enter an epoch with it, and takes part in that
+ * A placeholder for a protocol while its bundle is missing. A member may enter an epoch with it, but takes part in that
  * epoch only once the next version is installed.
  *
- * @param type of the protocol that it stands in for
+ * @param type the type of the missing protocol
  * @param wire the wire version that the removed version used
  */
 public record ProtocolStandIn(String type, WireVersion wire) implements ProtocolFactory {
@@ -29,7 +29,7 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
     /** The wire version of a protocol that was never installed at this node. */
     public static final WireVersion UNKNOWN = new WireVersion(0, 0);
 
-    /** The next version validates them. */
+    /** Accepts any settings. The next version of the protocol validates them. */
     @Override
     public void validate(Settings settings, View view) {}
 
@@ -39,15 +39,19 @@ public record ProtocolStandIn(String type, WireVersion wire) implements Protocol
     }
 
     /**
-     * Keeps an epoch's initial state for the next version. To members that have started the epoch, this one seems to do
-     * nothing: it has acknowledged nothing, so there is nothing that it could forget. The
-     * {@link org.consort.host.kernel.membership.ProtocolDriver} keeps the frames for it.
+     * An inactive protocol instance that only keeps an epoch's initial state for the next version. To the members that
+     * have started the epoch, this member merely seems idle. That is safe because it has acknowledged nothing, and so
+     * has nothing to lose. The {@link org.consort.host.kernel.membership.ProtocolDriver} buffers the incoming frames
+     * meanwhile.
      */
     public static final class Instance implements DurableProtocol {
 
         private Optional<EpochStart> kept = Optional.empty();
 
-        /** What the next version starts with; its blocks are retained for the caller. */
+        /**
+         * Returns the initial state for the next version's instance. Its blocks are retained, and the caller has to
+         * release them.
+         */
         public EpochStart handOver() {
             EpochStart epochStart = kept.orElseThrow();
             kept = Optional.empty();

@@ -6,22 +6,25 @@ import org.consort.spi.Settings;
 import org.consort.spi.protocol.ProtocolFactory;
 
 /**
- * A stack as this node runs it: the factory and the settings of its machines, and the network path that their frames
- * take.
+ * A stack that is resolved to what this node needs to run it: the protocol's factory and settings, and the network path
+ * that the protocol's frames take.
  */
 public record ResolvedStack(ProtocolFactory factory, Settings settings, NetworkPath path) {
 
-    /** How the log names it, if the group runs on this transport. */
+    /** Returns the description of this stack as it appears in the log, with the given transport. */
     public ProtocolStack over(String transport) {
         return new ProtocolStack(factory.type(), transport, settings.values());
     }
 
-    /** Whether it certainly keeps a log on disk. */
+    /** Returns true if this stack is known to keep a log on disk. */
     public boolean isDurable() {
         return factory.isDurable(settings);
     }
 
-    /** Whether it certainly keeps no log on disk. The stand-in of a protocol that is being updated can't say that. */
+    /**
+     * Returns true if this stack is known to keep no log on disk. For the stand-in of a protocol that is being updated,
+     * that is not known.
+     */
     public boolean isInMemory() {
         return !(factory instanceof ProtocolStandIn) && !factory.isDurable(settings);
     }

@@ -16,7 +16,7 @@ import org.consort.spi.transport.TransportFactory;
  */
 public final class StaticModuleRegistry implements ModuleRegistry {
 
-    /** The setting that says what a transport is, if its name does not. */
+    /** The name of the setting that gives a transport's type, if the type differs from the transport's name. */
     private static final String TYPE = "type";
 
     private final NodeSettings node;

@@ -19,13 +19,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits memory use when this member's callbacks lag behind. It asks all members to stop submitting until this member
- * has caught up. Their submission queues then fill up and answer BUSY, while heartbeats, views and the protocol
- * continue. A callback that makes no progress for too long must not block the others: this member then leaves and says
- * why.
+ * Applies back pressure when this member's callbacks lag behind, in order to bound its memory use. It asks all members
+ * to stop submitting until this member has caught up. Their submission queues then fill up and reject submissions with
+ * BUSY, while heartbeats, views and the protocol continue. If a callback makes no progress for too long, this member
+ * leaves and reports why, so that it does not block the other members.
  *
- * <p>It also passes on a sponsor's limit on writes, which slows the members down but does not stop them. Snapshots that
- * run out of memory use the same limit. Group's thread.
+ * <p>It also distributes a sponsor's limit on the write rate, which slows the members down but does not stop them.
+ * Snapshots that run out of memory use the same limit. Runs on the group's thread.
  */
 public final class Backpressure {
 
@@ -67,7 +67,10 @@ public final class Backpressure {
         this.noticeNanos = context.settings().timing().suspicionNanos();
     }
 
-    /** True if this member's submissions have to wait. */
+    /**
+     * Returns true if this member's submissions have to wait, because the callbacks of this or another member lag
+     * behind.
+     */
     public boolean isThrottled(long nowNanos) {
         if (lagging) {
             return true;
@@ -80,16 +83,19 @@ public final class Backpressure {
         return false;
     }
 
-    /** A member reports that it can't keep up, or that it can again. It repeats the notice, since one may be lost. */
+    /**
+     * Handles another member's notice that its callbacks can't keep up, or have caught up. The notice expires unless
+     * that member repeats it, because notices may be lost.
+     */
     public void onNotice(Peer from, boolean slow, long nowNanos) {
         from.announcedSlow(slow ? nowNanos + noticeNanos : Long.MIN_VALUE);
     }
 
     /**
-     * Tells all members how many bytes per second each may write, for the sake of this member's joiners and snapshots.
-     * Called at every tick.
+     * Sends all members the rate in bytes per second at which each may write, so that this member's joiners and
+     * snapshots can keep up. Called at every tick.
      *
-     * @param isLogTooLong whether a restart could not hold much more of the log on disk
+     * @param isLogTooLong whether the log on disk is so long that a restart could not hold much more of it in memory
      */
     public void limitWrites(long forJoiners, boolean isLogTooLong, long nowNanos) {
         limitsForSnapshot = isLogTooLong || context.memory().areSnapshotsFull();
@@ -119,7 +125,7 @@ public final class Backpressure {
                 .orElse(""));
     }
 
-    /** A sponsor limits this member's writes. */
+    /** Applies a limit on this member's write rate that another member has sent. */
     public void writesLimited(Peer from, ByteReader in, long nowNanos) {
         long bytesPerSecond = in.getLong(1, Long.MAX_VALUE);
         in.atEnd();
@@ -128,7 +134,10 @@ public final class Backpressure {
         }
     }
 
-    /** After every burst. */
+    /**
+     * Starts or ends back pressure, depending on the callback queue and the memory for snapshots. Called after every
+     * burst.
+     */
     public void check(long nowNanos) {
         if (!limitsForSnapshot && context.memory().areSnapshotsFull()) {
             limitWrites(SubmissionPacer.UNLIMITED, false, nowNanos);
@@ -138,7 +147,10 @@ public final class Backpressure {
         }
     }
 
-    /** Called at every tick. Repeats the notice while this member lags, since one may be lost. */
+    /**
+     * Repeats the notice while this member lags, because a notice may be lost, and ends the member if a callback has
+     * been stuck for too long. Called at every tick.
+     */
     public void tick(long nowNanos) {
         callbacks.warnIfBlocked(nowNanos);
         check(nowNanos);

@@ -27,27 +27,35 @@ import org.consort.host.kernel.submission.SubmissionQueue;
 import org.consort.spi.protocol.Protocol;
 
 /**
- * Answers reads that have to see all that the group has acknowledged. It asks the protocol for an index at which this
- * member's state is recent enough, or orders an entry if the protocol can't provide one. All reads that wait at the end
- * of a duty cycle share one request. No read waits longer than {@code read.timeout.ms}.
+ * Provides the read points for linearizable reads, which have to see everything that the group has acknowledged. It
+ * asks the protocol for an index at which this member's state is recent enough, or orders an empty barrier entry if the
+ * protocol can't provide an index. All reads that are waiting at the end of a duty cycle share one request. No read
+ * waits longer than {@code read.timeout.ms}.
  */
 public final class LinearizableReads implements MembershipListener {
 
-    /** More reads at a time are refused. */
+    /** The maximum number of pending reads. Further reads are rejected. */
     private static final int LIMIT = 1 << 16;
 
-    /** Requests in flight: two, so that a read that arrives during one request need not wait for its answer. */
+    /**
+     * The usual maximum number of requests in flight. It is two, so that a read that arrives during one request need
+     * not wait for that request's answer.
+     */
     private static final int REQUESTS_LIMIT = 2;
 
     /**
-     * If answers take long, a further request follows after this time. Otherwise a lease could run out between two of
-     * them.
+     * The time after which a further request is sent if answers are slow. Otherwise a lease could expire between two
+     * answers.
      */
     private static final long PATIENCE_NANOS = 50_000_000L;
 
     private static final int SLOW_REQUESTS_LIMIT = 16;
 
-    /** @param askedNanos by the environment's clock, which never stands still */
+    /**
+     * A read that waits for its read point.
+     *
+     * @param askedNanos when the read was requested, by the environment's clock, which never stops
+     */
     private record PendingRead(Consumer<Outcome<Receipt>> then, long untilNanos, long askedNanos) {}
 
     private final MemberContext context;
@@ -77,7 +85,10 @@ public final class LinearizableReads implements MembershipListener {
         this.timeoutNanos = context.settings().timing().readNanos();
     }
 
-    /** Like {@link #ask}, for users: it is answered on the callback thread. A rejection may be immediate. */
+    /**
+     * Like {@link #ask}, but returns a future for users, which is completed on the callback thread. A rejection may
+     * complete it immediately.
+     */
     public CompletableFuture<Outcome<Receipt>> point() {
         CompletableFuture<Outcome<Receipt>> future =
                 context.executors().callbacks().future();
@@ -92,9 +103,9 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     /**
-     * Calls back on the group's thread once this member has applied all that was acknowledged when this was called. If
-     * that is impossible, the callback gets a rejection: immediately on the calling thread, or later on the callback
-     * thread. Any thread.
+     * Requests a read point. The callback runs on the group's thread once this member has applied everything that was
+     * acknowledged before this call. If that is impossible, the callback gets a rejection: immediately on the calling
+     * thread, or later on the callback thread. May be called from any thread.
      */
     public void ask(Consumer<Outcome<Receipt>> then) {
         boolean wake = false;
@@ -135,7 +146,9 @@ public final class LinearizableReads implements MembershipListener {
         resendRequests();
     }
 
-    /** This member is in the group, or only waits for the view with it. */
+    /**
+     * Starts accepting reads. Called when this node is in the group, or is only waiting for the view that contains it.
+     */
     private void open() {
         lock.lock();
         try {
@@ -145,7 +158,7 @@ public final class LinearizableReads implements MembershipListener {
         }
     }
 
-    /** Asks the protocol for all reads that wait. */
+    /** Sends one request to the protocol for all waiting reads, unless too many requests are in flight. */
     public void ask(long nowNanos) {
         take(nowNanos);
         Protocol protocol = epochs.protocolOrNull();
@@ -201,7 +214,10 @@ public final class LinearizableReads implements MembershipListener {
         }
     }
 
-    /** The protocol's answer. Called from within the protocol: the readers are called back when it has returned. */
+    /**
+     * Marks the reads of a request as ready. It is called from within the protocol, so the readers are only called back
+     * after the protocol has returned.
+     */
     public void readable(long token) {
         List<PendingRead> all = asked.remove(token);
         if (all != null) {
@@ -222,7 +238,7 @@ public final class LinearizableReads implements MembershipListener {
         now.forEach(ask -> answer(ask, upTo));
     }
 
-    /** See {@link org.consort.GroupSpi#sinceConfirmed}. Any thread. */
+    /** See {@link org.consort.GroupSpi#sinceConfirmed}. May be called from any thread. */
     public Optional<Duration> sinceConfirmed() {
         long nanos = confirmedNanos;
         return nanos == Long.MIN_VALUE
@@ -230,7 +246,10 @@ public final class LinearizableReads implements MembershipListener {
                 : Optional.of(Duration.ofNanos(context.environment().nanoTime() - nanos));
     }
 
-    /** Another epoch has begun: the instance of the last one no longer answers what it was asked. */
+    /**
+     * Moves the unanswered reads back to the queue after a new epoch has begun, because the previous epoch's instance
+     * no longer answers its requests.
+     */
     private void resendRequests() {
         List<PendingRead> all = new ArrayList<>();
         asked.values().forEach(all::addAll);
@@ -260,7 +279,7 @@ public final class LinearizableReads implements MembershipListener {
         return nowNanos >= ask.untilNanos() && late.add(ask);
     }
 
-    /** The member has ended: rejects all waiting reads and all new ones. */
+    /** Rejects all waiting reads and all new reads, because the member has ended. */
     public void close(String why) {
         Outcome.NotExecuted<?> rejected = new Outcome.NotExecuted<>(Reason.NOT_A_MEMBER, why);
         lock.lock();
@@ -287,7 +306,8 @@ public final class LinearizableReads implements MembershipListener {
     }
 
     /**
-     * Runs on the callback thread: what a user has chained to the future may block, and the group's thread must not.
+     * Rejects a read on the callback thread, because the stages that a user has chained to the future may block, and
+     * the group's thread must not block.
      */
     private void reject(PendingRead ask, Outcome.NotExecuted<?> rejected) {
         release();

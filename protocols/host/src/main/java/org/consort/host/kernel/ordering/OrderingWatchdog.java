@@ -14,15 +14,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that nothing is ordered although the protocol reports no stall: it may have a bug, or wait for a member that
- * has not ended an earlier epoch. Group's thread.
+ * Detects that submissions are waiting and nothing is being ordered, although the protocol reports no stall. The
+ * protocol may have a bug, or may be waiting for a member that has not ended an earlier epoch. Runs on the group's
+ * thread.
  */
 public final class OrderingWatchdog {
 
     private static final Logger LOG = LoggerFactory.getLogger(OrderingWatchdog.class);
     private static final long LIMIT_NANOS = 5_000_000_000L;
 
-    /** Until then, the likelier cause is a slow start, or slow disks in a durable group. */
+    /**
+     * Until this time has passed, the warning does not blame the protocol in a new or durable group, where a slow start
+     * or slow disks are the likelier cause.
+     */
     private static final long SLOW_LIMIT_NANOS = 30_000_000_000L;
 
     private final MemberContext context;
@@ -39,7 +43,7 @@ public final class OrderingWatchdog {
 
     private long lastBlockNanos;
     private long behindSinceNanos = Long.MAX_VALUE;
-    /** Until when submissions at another member count as if they were here. */
+    /** The time until which submissions that wait at another member count as if they were waiting at this member. */
     private long waitElsewhereUntilNanos = Long.MIN_VALUE;
 
     private String warning = "";
@@ -62,7 +66,10 @@ public final class OrderingWatchdog {
         this.stopped = stopped;
     }
 
-    /** At every tick of a member. */
+    /**
+     * Checks whether ordering has stopped or resumed, and reports any change. Called at every tick while this node is a
+     * member.
+     */
     public void tick(long nowNanos) {
         long now = context.counters().get(Count.BLOCKS);
         if (delivered < 0) {
@@ -94,7 +101,8 @@ public final class OrderingWatchdog {
         if (!behind.isEmpty() || !state.stalled().isEmpty() || !isIdleSince(lastBlockNanos, nowNanos)) {
             return behind;
         }
-        // The cause is known, so the protocol gets no new time when it stops reporting a stall.
+        // An announced pause is a known cause, so it is reported without giving the protocol a new time limit when it
+        // stops reporting a stall.
         List<String> pausing = peers.members().stream()
                 .filter(peer -> peer.isPausing(nowNanos))
                 .map(peer -> peer.id.name())
@@ -122,8 +130,9 @@ public final class OrderingWatchdog {
     }
 
     /**
-     * Members that have not ended an earlier epoch are alive, so nobody suspects them, and no protocol knows of more
-     * than its own epoch.
+     * Returns a warning that names the members that have not ended the previous epoch, or an empty string if there are
+     * none. Nothing else detects them: they are alive and so not suspected, and each protocol instance only sees its
+     * own epoch.
      */
     private String behind(long nowNanos) {
         List<String> names = !pauses.isPaused()
@@ -146,8 +155,8 @@ public final class OrderingWatchdog {
     }
 
     /**
-     * Whether submissions have waited for a long time, and nothing was ordered. Members that wait for slow callbacks or
-     * for a new view do not count.
+     * Returns true if submissions have been waiting for a long time, and nothing was ordered. Time spent waiting for
+     * slow callbacks or for a new view does not count.
      */
     public boolean hasStopped(long nowNanos) {
         return isIdleSince(deliveredNanos, nowNanos);
@@ -160,14 +169,17 @@ public final class OrderingWatchdog {
     }
 
     /**
-     * Submissions have been waiting for a long time at another member, which asks whether this member is still
-     * ordering.
+     * Records that submissions have been waiting for a long time at another member, which has asked whether this member
+     * is still ordering.
      */
     public void waitElsewhere(long nowNanos) {
         waitElsewhereUntilNanos = nowNanos + LIMIT_NANOS;
     }
 
-    /** Why nothing is ordered although the protocol reports no stall; empty if it seems to work. */
+    /**
+     * Returns the warning that nothing is being ordered although the protocol reports no stall, or an empty string if
+     * ordering seems to work.
+     */
     public String warning() {
         return warning;
     }

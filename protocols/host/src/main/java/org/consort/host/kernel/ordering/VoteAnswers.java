@@ -24,9 +24,10 @@ import org.consort.spi.protocol.Tally;
 import org.consort.spi.protocol.VotingProtocol;
 
 /**
- * Makes sure that this member's answer to every vote gets into the log: by the protocol's collection if it collects, or
- * through the log itself if it doesn't, or if a view change may have lost the collection. An answer that arrives twice
- * does no harm, since the tallies of one vote are merged by ordinal. Group's thread.
+ * Ensures that this member's answer to every vote (a poll of all members) reaches the log. If the protocol supports
+ * votes, it collects the answers. Otherwise, or if a view change may have lost the collection, the answer is submitted
+ * as an ordinary log entry. A duplicate answer is harmless, because the tallies of one vote are merged by ordinal. Runs
+ * on the group's thread.
  */
 public final class VoteAnswers implements MembershipListener {
 
@@ -48,8 +49,8 @@ public final class VoteAnswers implements MembershipListener {
     }
 
     /**
-     * This member's answer. A joiner that replays the entry that opened a vote has none: it is not in the view that was
-     * asked.
+     * Queues this member's answer to a vote. The answer of a joiner that replays the vote's opening entry is ignored,
+     * because the joiner is not in the view that was asked.
      */
     public void answer(long voteId, byte[] answer) {
         if (!context.isServing()) {
@@ -60,15 +61,16 @@ public final class VoteAnswers implements MembershipListener {
             open.put(voteId, answer);
         }
         if (context.isEjected()) {
-            // Its answers can't be trusted. The others wait for it no longer than for any member that is gone.
+            // An ejected member sends no answer, because its answers can't be trusted. The other members wait for it no
+            // longer than for any member that has left.
             return;
         }
         unsent.add(Map.entry(voteId, answer));
     }
 
     /**
-     * Passes the new answers to the protocol. That waits until the models have returned, so that its failure leaves no
-     * entry half applied.
+     * Passes the queued answers to the protocol. This is deferred until the models have returned, so that a failure of
+     * the protocol leaves no entry half applied.
      */
     public void flush() {
         while (!unsent.isEmpty() && context.isServing()) {
@@ -81,7 +83,9 @@ public final class VoteAnswers implements MembershipListener {
         }
     }
 
-    /** A collection is complete at this member. */
+    /**
+     * Submits the answers that the protocol has finished collecting at this member to the log, as one or more tallies.
+     */
     public void collected(Tally tally) {
         Map<Integer, ByteBuffer> part = new LinkedHashMap<>();
         for (Map.Entry<Integer, ByteBuffer> answer : tally.answers().entrySet()) {
@@ -96,13 +100,13 @@ public final class VoteAnswers implements MembershipListener {
         }
     }
 
-    /** The log has a tally: gives it to the models. The payload is borrowed. */
+    /** Passes a tally from the log to the models. The payload is only borrowed for the call. */
     public void tallied(ByteReader in, long index) {
         Tally tally;
         try {
             tally = read(in);
         } catch (MalformedException e) {
-            // Every member rejects the same bytes, so the replicas stay equal.
+            // Ignoring the entry is safe: every member rejects the same bytes, so the replicas stay equal.
             context.counters().add(Count.ENTRIES_UNKNOWN_TARGET);
             return;
         }
@@ -135,7 +139,10 @@ public final class VoteAnswers implements MembershipListener {
         }
     }
 
-    /** Submits again what the submission queue has refused because it was full, or was being drained before a leave. */
+    /**
+     * Resubmits the tallies that the submission queue has rejected because it was full, or was being drained before a
+     * leave.
+     */
     public void tick() {
         for (int i = waiting.size(); i > 0; i--) {
             submit(waiting.removeFirst());
@@ -143,7 +150,7 @@ public final class VoteAnswers implements MembershipListener {
     }
 
     private void submitOwn(long voteId, byte[] answer) {
-        // Nobody needs the answer of a member that leaves.
+        // The answer of a member that is leaving is not needed.
         if (!context.isLeaving()) {
             submit(new Tally(voteId, Map.of(state.ordinal(), ByteBuffer.wrap(answer))));
         }

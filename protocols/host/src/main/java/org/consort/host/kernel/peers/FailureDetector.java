@@ -14,11 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which members are suspected: those that are silent (see {@link SilenceDetector}), those that the protocol
- * complains about, those that a model ejected and that did not leave by themselves, and those that say that they
- * suspect this member. The last rule makes suspicion symmetric, so that a group in which not every member hears every
- * other ends in one stable view, and not in two coordinators that undo each other's work. A member reports only what it
- * has seen itself: otherwise two members would keep each other's suspicion alive forever. Group's thread.
+ * Decides which members are suspected. A member is suspected if it is silent (see {@link SilenceDetector}), if the
+ * protocol complains about it, if a model has ejected it and it has not left by itself, or if it reports that it
+ * suspects this member. The last rule makes suspicion symmetric, so that a group with partial connectivity settles in
+ * one stable view, instead of having two coordinators that undo each other's work. A member announces only the
+ * suspicions that it has formed itself, because two members would otherwise keep each other's suspicion alive forever.
+ * Runs on the group's thread.
  */
 public final class FailureDetector {
 
@@ -44,7 +45,7 @@ public final class FailureDetector {
         this.noticeNanos = timing.heartbeatNanos();
     }
 
-    /** The failure detector has started or stopped suspecting a member. */
+    /** Logs and publishes that a member is now suspected because of its silence, or is no longer suspected. */
     public void changed(MemberId member, boolean suspected, String why) {
         LOG.info("group={} member={} suspected={} why=\"{}\"", context.name(), member, suspected, why);
         if (suspected) {
@@ -55,10 +56,11 @@ public final class FailureDetector {
         peers.markDirty();
     }
 
-    /** The protocol can't work with a member that is not silent. */
+    /** Suspects a member for one timeout, because the protocol can't work with it although it is not silent. */
     public void complain(MemberId member, String why, long nowNanos) {
         Peer peer = peers.find(member);
-        // A member that announced a pause does nothing for a while, and needs some time when it is back.
+        // Complaints are ignored during the grace period, because a member that has announced a pause is inactive for a
+        // while, and needs some time to catch up afterwards.
         if (peer != null && peer.isMember() && !silence.isInGracePeriod(member, nowNanos)) {
             if (peer.complaintUntilNanos <= nowNanos) {
                 LOG.info("group={} member={} suspected=true why=\"{}\"", context.name(), member, why);
@@ -70,7 +72,7 @@ public final class FailureDetector {
         }
     }
 
-    /** Another member reports which members it suspects. */
+    /** Handles another member's notice of the members that it suspects. */
     public void onNotice(Peer from, ByteReader in, long nowNanos) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES + Long.BYTES);
         if (count > NOTICE_LIMIT) {
@@ -96,15 +98,18 @@ public final class FailureDetector {
     }
 
     /**
-     * A node announces that it will be silent for this long. It is not suspected meanwhile, up to
-     * {@code pause.limit.ms}.
+     * Handles a node's announcement that it will be silent for the given time. The node is not suspected meanwhile, for
+     * at most {@code pause.limit.ms}.
      */
     public void pauseAnnounced(Peer peer, long askedNanos, long nowNanos) {
         long most = context.settings().timing().pauseLimitNanos();
         silence.announced(peer.id, Math.max(0, Math.min(most, askedNanos)), nowNanos);
     }
 
-    /** At every tick: expires complaints, and repeats notices, which may be lost. */
+    /**
+     * Lets complaints expire, and repeats this member's notice of its suspects, because a notice may be lost. Called at
+     * every tick.
+     */
     public void tick(long nowNanos) {
         peers.markDirty();
         if (nowNanos < nextNoticeNanos) {
@@ -123,7 +128,7 @@ public final class FailureDetector {
         sender.toMembers(FrameKind.SUSPECT, body, nowNanos);
     }
 
-    /** Whether the protocol has to treat this member as gone. */
+    /** Returns true if the given member is suspected, so that the protocol has to treat it as failed. */
     public boolean suspects(Peer peer, long nowNanos) {
         return isSuspectedLocally(peer, nowNanos)
                 || peer.accusesUsUntilNanos > nowNanos && !silence.isInGracePeriod(peer.id, nowNanos);

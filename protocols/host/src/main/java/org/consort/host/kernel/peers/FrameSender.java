@@ -11,9 +11,9 @@ import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel.Offer;
 
 /**
- * Sends the host's own frames, and remembers when each peer was last sent something. Frames that a full link does not
- * take wait in the peer's {@link Outbox}. They are sent before anything else once there is room, and tried again at
- * each tick. Group's thread.
+ * Sends frames to peers, and records when each peer was last sent a frame. The host's own frames that a full link does
+ * not accept wait in the peer's {@link Outbox}. They are sent before anything else once there is room, and are retried
+ * at each tick. Runs on the group's thread.
  */
 public final class FrameSender {
 
@@ -27,7 +27,10 @@ public final class FrameSender {
         this.timeoutNanos = timeoutNanos;
     }
 
-    /** Sends a frame of this kind; true if it is on its way, or waits for room. */
+    /**
+     * Sends a host frame of the given kind. Returns true if the link has accepted it, or if it is queued until the link
+     * has room.
+     */
     public boolean send(MemberId to, int kind, ByteWriter body, long nowNanos) {
         Peer peer = peers.find(to);
         Offer offer = peer == null || flush(peer, nowNanos) ? offer(to, kind, body.buffer(), nowNanos) : Offer.BUSY;
@@ -38,7 +41,7 @@ public final class FrameSender {
         return offer == Offer.ACCEPTED;
     }
 
-    /** Sends a part of a transfer; false if it has to be sent again. */
+    /** Sends a chunk of a state transfer. Returns false if it was not accepted, and has to be sent again. */
     public boolean chunk(MemberId to, long transfer, Chunk chunk, long nowNanos) {
         Peer peer = peers.find(to);
         if (peer != null && !flush(peer, nowNanos)) {
@@ -56,8 +59,8 @@ public final class FrameSender {
     }
 
     /**
-     * Sends a protocol's frame on its network path, after the few host frames that are waiting: otherwise a busy
-     * protocol would starve them.
+     * Sends a protocol's frame on its network path. The few queued host frames are sent first, because a busy protocol
+     * would otherwise starve them.
      */
     public Offer protocol(MemberId to, NetworkPath path, Frame filled, long nowNanos) {
         Peer peer = peers.find(to);
@@ -72,12 +75,17 @@ public final class FrameSender {
         return offer;
     }
 
-    /** Sends a frame of direct messages, after the host frames that are waiting; false if it has to be sent again. */
+    /**
+     * Sends a frame of direct messages, after any queued host frames. Returns false if it was not accepted, and has to
+     * be sent again.
+     */
     public boolean direct(MemberId to, Frame filled, long nowNanos) {
         return protocol(to, peers.pathTo(to), filled, nowNanos) == Offer.ACCEPTED;
     }
 
-    /** Sends the queued frames; true if nothing is left. */
+    /**
+     * Sends the frames in a peer's outbox, and drops expired frames. Returns true if the outbox is empty afterwards.
+     */
     public boolean flush(Peer peer, long nowNanos) {
         while (!peer.outbox.isEmpty()) {
             Outbox.QueuedFrame late = peer.outbox.first().orElseThrow();
@@ -90,12 +98,15 @@ public final class FrameSender {
         return true;
     }
 
-    /** At every tick: a link may become writable without a notification. */
+    /**
+     * Retries the queued frames of all peers, because a link may become writable without a notification. Called at
+     * every tick.
+     */
     public void tick(long nowNanos) {
         peers.all().forEach(peer -> flush(peer, nowNanos));
     }
 
-    /** Sends to all other members of the view. */
+    /** Sends a host frame to all other members of the view whose links are up. */
     public void toMembers(int kind, ByteWriter body, long nowNanos) {
         for (Peer peer : peers.all()) {
             if (peer.isMember() && peer.isOutboundUp()) {

@@ -22,15 +22,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The network paths that a member is on: the one that the group runs on; the one that a stack change leads to, or came
- * from, until all members have moved; and those on which others may look for the group, especially its former members.
- * The member runs on the thread of the first. The channels of the others are used across threads. Group's thread.
+ * Manages the network paths on which a member has a channel. There are three kinds: the main path, which the group runs
+ * on; the path that a stack change leads to or came from, until all members have moved; and paths on which other nodes,
+ * especially former members, may search for the group. The member runs on the thread of the main path, and uses the
+ * channels of the other paths across threads. Runs on the group's thread.
  *
- * <p>A migration from one path to another has these steps. The new channel opens and is linked beside the old one. At
- * the commit it becomes the main one. When all members have entered the new epoch, the links with them are closed on
- * the old path. When the old channel has released its last slab, the member moves to the new channel's thread. The old
- * channel stays open: joiners may know no other address, and a node that finds nobody there could bootstrap the group a
- * second time.
+ * <p>A migration from one path to another has these steps. The new channel opens, and its links come up alongside those
+ * of the old channel. At the commit, the new path becomes the main path. When all members have entered the new epoch,
+ * the links with them on the old path are closed. When the old channel has released its last slab, the member moves to
+ * the new channel's thread. The old channel stays open, because joiners may know no other address, and a node that
+ * finds no listener there could bootstrap the group a second time.
  */
 public final class NetworkPaths {
 
@@ -38,13 +39,13 @@ public final class NetworkPaths {
 
     /** The member that runs on these paths. */
     public interface Owner {
-        /** Creates the handler of a further channel, which has this address. */
+        /** Creates the handler for an additional channel with the given address. */
         ChannelHandler handler(TransportAddress own);
 
-        /** Ends a duty cycle, where no channel does so. */
+        /** Ends a duty cycle. Called when no channel ends the cycle itself. */
         void endCycle();
 
-        /** The member runs on another thread from now on, and its timer has to be set there. */
+        /** Called when the member has moved to another thread, on which its timer has to be set again. */
         void threadChanged();
     }
 
@@ -73,17 +74,17 @@ public final class NetworkPaths {
         transports.putAll(context.modules().openTransports());
     }
 
-    /** The path that the group runs on. */
+    /** Returns the path that the group runs on. */
     public NetworkPath main() {
         return main;
     }
 
-    /** The open path over this transport. */
+    /** Returns the open path over the given transport, if there is one. */
     public Optional<NetworkPath> at(String transport) {
         return Optional.ofNullable(open.get(transport));
     }
 
-    /** The addresses of this node. */
+    /** Returns this node's addresses on all open paths. */
     public List<String> own() {
         return open.values().stream()
                 .map(path -> path.address(path.address).seenFrom(main.transport))
@@ -96,7 +97,7 @@ public final class NetworkPaths {
                 written, context.group().requestedSettings().transport());
     }
 
-    /** Dials an address. The answer arrives on the path over that transport. */
+    /** Dials an address, and returns false if no path over its transport is open. The answer arrives on that path. */
     public boolean greet(TransportAddress address) {
         Optional<NetworkPath> path = at(address.transport());
         path.ifPresent(p -> p.channel.greet(address.address()));
@@ -105,7 +106,10 @@ public final class NetworkPaths {
 
     // ---- opening
 
-    /** Opens a path over a transport. Returns false if the transport opens no channel now. */
+    /**
+     * Starts opening a path over a transport, unless one is already open. Returns false if the transport can't open a
+     * channel now.
+     */
     public boolean open(String name, Transport transport) {
         if (open.containsKey(name) || !opening.add(name)) {
             return true;
@@ -123,14 +127,17 @@ public final class NetworkPaths {
         }
     }
 
-    /** A path is open. */
+    /** Registers a path whose channel has opened. */
     public void opened(NetworkPath path) {
         opening.remove(path.transport);
         open.put(path.transport, path);
         peers.reroute(path);
     }
 
-    /** Called at every tick. Opens a path wherever others may look for the group, so that this node answers there. */
+    /**
+     * Opens a path on every transport where other nodes may search for the group, so that this node answers there.
+     * Called at every tick.
+     */
     public void tick(long nowNanos) {
         if (nowNanos >= nextCheckNanos) {
             nextCheckNanos = nowNanos + context.settings().timing().suspicionNanos();
@@ -144,7 +151,9 @@ public final class NetworkPaths {
 
     // ---- the migration
 
-    /** From now on the group runs on this path. The one before stays as it is for members that have yet to move. */
+    /**
+     * Makes the given path the main path. The previous path stays connected for the members that have not moved yet.
+     */
     public void switchTo(NetworkPath to, View view) {
         LOG.info(
                 "group={} transport={} previous={} address={}",
@@ -159,14 +168,14 @@ public final class NetworkPaths {
         peers.migrate(to, view);
     }
 
-    /** True if this member has left paths that others may still be on. */
+    /** Returns true if this member has left paths that other members may still be using. */
     public boolean isLeaving() {
         return !left.isEmpty();
     }
 
     /**
-     * All members have moved: closes the links with them on the paths that were left, and moves this member to the
-     * thread of the group's path.
+     * Completes a migration once all members have moved. Closes the links with them on the previous paths, and moves
+     * this member to the thread of the main path.
      */
     public void leave() {
         for (NetworkPath path : left) {
@@ -181,11 +190,14 @@ public final class NetworkPaths {
         }
     }
 
-    /** Called on the member's thread, and not from within anything that the member does. */
+    /**
+     * Moves the member to the main path's thread, once the old channel has released its slabs. It is called on the
+     * member's thread, and never nested in other work of the member.
+     */
     private void onThreadReleased() {
         context.guarded("the move to another thread", () -> {
             if (!context.hasEnded() && context.executor().isOn(main.channel.thread())) {
-                // The group is back on this path by now.
+                // The group has meanwhile moved back to the path on whose thread the member still runs.
                 context.executor().drainThenRun(this::arrived);
             } else if (!context.hasEnded()) {
                 move();
@@ -201,7 +213,10 @@ public final class NetworkPaths {
         }
     }
 
-    /** The tasks that waited are done, so the group may have moved again meanwhile. Then this member follows later. */
+    /**
+     * Finishes the move on the new thread. The queued tasks have run by now, so the group may have changed its path
+     * again; in that case this member moves again later.
+     */
     private void arrived() {
         isLeavingThread = false;
         open.values().stream()
@@ -216,12 +231,15 @@ public final class NetworkPaths {
         owner.endCycle();
     }
 
-    /** A change to this transport is proposed. Links over it are needed, even if the group has only just left it. */
+    /**
+     * Records that a change to the given transport is proposed. Its links are then kept, even if the group has only
+     * just left that transport.
+     */
     public void setMigrationTarget(String transport) {
         migrationTarget = transport;
     }
 
-    /** No change is proposed any more. */
+    /** Records that no transport change is proposed any more, and closes the links that were only opened for it. */
     public void clearMigrationTarget() {
         Optional<NetworkPath> path = at(migrationTarget);
         migrationTarget = "";
@@ -230,7 +248,7 @@ public final class NetworkPaths {
 
     private void unlink(NetworkPath path) {
         if (!path.transport.equals(migrationTarget)) {
-            // Also the links to members that are gone: nothing else would close those.
+            // This includes the links to members that are gone, which nothing else would close.
             path.wanted().stream()
                     .filter(id -> !isNonMemberOn(peers.find(id), path))
                     .forEach(path::disconnect);
@@ -241,14 +259,14 @@ public final class NetworkPaths {
         return peer != null && !peer.isMember() && peer.path() == path;
     }
 
-    /** This path is not needed after all. */
+    /** Closes a path that is no longer needed, unless it is the main path or the member runs on its thread. */
     public void drop(NetworkPath path) {
         if (path != main && path != threadPath && open.remove(path.transport, path)) {
             path.close();
         }
     }
 
-    /** The member ends. */
+    /** Closes all paths. Called when the member ends. */
     public void close() {
         open.values().forEach(NetworkPath::close);
     }

@@ -5,17 +5,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The host's own frames to one peer that its link had no room for. Only the newest of each kind is kept: each frame
- * describes the current state, or is repeated. So the outbox is bounded by the number of kinds. A kind keeps its turn
- * when a newer frame replaces an older one: otherwise the kinds that are sent most often would starve the others.
- * Group's thread.
+ * Queues the host's own frames to one peer while its link has no room for them. Only the newest frame of each kind is
+ * kept, because each frame describes the current state or is repeated anyway. So the outbox is bounded by the number of
+ * kinds. A newer frame takes the position of the frame that it replaces, because the most frequent kinds would
+ * otherwise starve the other kinds. Used on the group's thread.
  */
 public final class Outbox {
 
     /**
-     * A frame that waits.
+     * A frame that waits for room on the link.
      *
-     * @param untilNanos when the frame is out of date
+     * @param untilNanos the time at which the frame is stale and is dropped
      */
     record QueuedFrame(int kind, byte[] body, long untilNanos) {}
 
@@ -29,7 +29,7 @@ public final class Outbox {
         waiting.put(frame.kind(), frame);
     }
 
-    /** The next frame to send. */
+    /** Returns the next frame to send, if any. */
     Optional<QueuedFrame> first() {
         return waiting.values().stream().findFirst();
     }
@@ -38,7 +38,10 @@ public final class Outbox {
         waiting.remove(frame.kind());
     }
 
-    /** The link broke: the next one starts with the state at that time. */
+    /**
+     * Discards all queued frames because the link has broken. The next link starts with fresh frames for the state at
+     * that time.
+     */
     public void clear() {
         waiting.clear();
     }

@@ -9,24 +9,25 @@ import org.consort.host.kernel.peers.SilenceDetector.Liveness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this member knows about another node: its role, its links, and the evidence of its failure. Other packages
- * report events to it, and only {@link Peers} changes its role. Group's thread.
+ * This member's record of another node: the node's role, the state of its links, the evidence of its failure, and what
+ * it has reported. Other packages report events to this record, but only {@link Peers} changes its role. Used on the
+ * group's thread.
  */
 public final class Peer {
 
     /** Why this member stays connected to the node. */
     private enum Role {
-        /** Only for a limited time: it is joining, a sponsor, or a former member. */
+        /** The node is connected only for a limited time, because it is a joiner, a sponsor, or a former member. */
         CONTACT,
-        /** It is in the view. */
+        /** The node is in the view. */
         MEMBER,
-        /** It has left the view, and is kept until it closes its link or its time is up. */
+        /** The node has left the view, and stays connected until it closes its link or the grace period ends. */
         LEAVING,
-        /** It was excluded without proof of its death, and may be alive on the other side of a partition. */
+        /** The node was excluded without proof of its death, and may be alive on the other side of a partition. */
         DEPARTED
     }
 
-    /** What the protocol may have been told about a member. */
+    /** The facts about a member that can be reported to the protocol. */
     public enum Fact {
         LINK_UP,
         SUSPECTED,
@@ -37,7 +38,7 @@ public final class Peer {
 
     public final MemberId id;
 
-    /** The host's frames that wait for room on the link to it. */
+    /** The host's frames that are waiting for room on the link to this peer. */
     final Outbox outbox = new Outbox();
 
     // Owned by the FailureDetector.
@@ -46,10 +47,13 @@ public final class Peer {
 
     long complaintUntilNanos = Long.MIN_VALUE;
     long accusesUsUntilNanos = Long.MIN_VALUE;
-    /** Until when it counts as a member that suspects another one, or that another one suspects. */
+    /**
+     * The time until which this peer counts as involved in a suspicion, because it suspects another member or another
+     * member suspects it.
+     */
     long disputedUntilNanos = Long.MIN_VALUE;
 
-    // Owned by the ResponseTimeout; both are 0 until it has reported.
+    // Owned by the ResponseTimeout. Both fields are 0 until the peer's first report.
     long responseNanos;
     long roundTripNanos;
 
@@ -63,7 +67,7 @@ public final class Peer {
     private boolean isInboundUp;
     private long lastSentNanos = Long.MIN_VALUE / 2;
     private long lastHeartbeatNanos = Long.MIN_VALUE / 2;
-    /** If it is the first seed: how many probes were due since its last frame. */
+    /** If this peer is the first seed, the number of probe periods since its last frame. */
     private long silentProbes;
 
     private long receivedFrames;
@@ -85,16 +89,20 @@ public final class Peer {
         this.path = path;
     }
 
-    // ---- its role
+    // ---- the peer's role
 
     void enteredView() {
         role = Role.MEMBER;
     }
 
-    /** Returns true if it did not leave voluntarily, as far as this member knows. */
+    /**
+     * Records that this peer is no longer in the view. Returns true if it did not leave voluntarily, as far as this
+     * member knows.
+     */
     boolean leftView(long nowNanos, long graceNanos) {
         boolean hasFailed = isSuspected() || hasCrashed || disputedUntilNanos > nowNanos || isEjected();
-        // The protocol's last frames to it, especially the one that excludes it, must still arrive.
+        // The link is kept for a while, because the protocol's last frames to the peer, especially the frame that
+        // excludes it, must still arrive.
         keepUntil(nowNanos + graceNanos);
         role = isSuspected() && !hasCrashed ? Role.DEPARTED : Role.LEAVING;
         wasMember = true;
@@ -103,7 +111,10 @@ public final class Peer {
         return hasFailed;
     }
 
-    /** This member was forced onto a new timeline. */
+    /**
+     * Marks a live non-member as departed after this member was forced onto a new timeline, because the peer may still
+     * be on the old timeline.
+     */
     void leftBehind() {
         if (!isMember()) {
             role = hasCrashed ? Role.CONTACT : Role.DEPARTED;
@@ -117,7 +128,7 @@ public final class Peer {
         }
     }
 
-    /** If it has departed, this member stops looking for it. */
+    /** Stops searching for this peer, if it has departed. */
     void giveUp() {
         if (hasDeparted()) {
             role = Role.CONTACT;
@@ -132,23 +143,23 @@ public final class Peer {
         return role == Role.MEMBER;
     }
 
-    /** Whether it is out of the view, but may be alive on the other side of a partition. */
+    /** Returns true if this peer is out of the view, but may be alive on the other side of a partition. */
     public boolean hasDeparted() {
         return role == Role.DEPARTED;
     }
 
-    /** Whether it has left a view of this member. */
+    /** Returns true if this peer was once in this member's view, and has left it. */
     public boolean wasMember() {
         return wasMember;
     }
 
-    // ---- its links
+    // ---- the peer's links
 
-    /** Links to it, unless the address is empty or known already. */
+    /** Opens a link to this peer over the given path, unless the address is empty or unchanged. */
     void connect(NetworkPath over, String to) {
         if (path != over && !to.isEmpty()) {
             path.disconnect(id);
-            // A closed port on the old path proves nothing on this one.
+            // A closed port on the old path proves nothing about the new path.
             refusesConnections = false;
             usePath(over, "");
         }
@@ -159,7 +170,7 @@ public final class Peer {
         }
     }
 
-    /** Uses another path, and leaves the links of the old one as they are. */
+    /** Switches this peer to another path, and leaves the links on the old path open. */
     void migrate(NetworkPath over, String to) {
         usePath(over, to);
         over.connect(id, to);
@@ -177,7 +188,8 @@ public final class Peer {
     public void linkUp() {
         isOutboundUp = true;
         refusesConnections = false;
-        // It is alive after all. If it is not a member, no crash was reported to a protocol.
+        // The peer is alive after all. The crash flag can only be cleared for a non-member, whose crash was not
+        // reported to any protocol.
         hasCrashed &= isMember();
     }
 
@@ -202,7 +214,7 @@ public final class Peer {
         lastHeartbeatNanos = nowNanos;
     }
 
-    /** A frame has arrived from it. */
+    /** Records that a frame has arrived from this peer, which is a sign of life. */
     public void frameReceived() {
         silentProbes = 0;
         receivedFrames++;
@@ -213,8 +225,8 @@ public final class Peer {
     }
 
     /**
-     * A probe of the first seed is due. Returns true if a recent frame makes it unnecessary: a link can stay up after a
-     * loss of power.
+     * Returns true if a due probe of this peer, which is the first seed, can be skipped because a frame has arrived
+     * recently. An open link is not enough, because a link can stay up after the peer has lost power.
      *
      * @param periods how many probes were due since the last call
      */
@@ -231,7 +243,7 @@ public final class Peer {
         return path;
     }
 
-    /** Its address on that path; empty if unknown. */
+    /** Returns this peer's address on its current path, or an empty string if it is unknown. */
     public String address() {
         return address;
     }
@@ -252,9 +264,12 @@ public final class Peer {
         return lastHeartbeatNanos;
     }
 
-    // ---- evidence of its failure
+    // ---- evidence of the peer's failure
 
-    /** It has probably crashed, but a firewall can cause this too. */
+    /**
+     * Records that this peer's port refuses connections. The peer has probably crashed, but a firewall can cause this
+     * too.
+     */
     public void connectionRefused() {
         refusesConnections = true;
     }
@@ -268,12 +283,12 @@ public final class Peer {
         crashReport = report;
     }
 
-    /** Its crash report shows that it took part in no decision without this member. */
+    /** Records that this peer's crash report shows that it took part in no decision without this member. */
     public void diedInContact() {
         hasDiedInContact = true;
     }
 
-    /** A model has ejected it. It is suspected unless it leaves by this time. */
+    /** Records that a model has ejected this peer. It is suspected unless it leaves by the given deadline. */
     public void ejected(long deadlineNanos) {
         ejectedFromNanos = deadlineNanos;
     }
@@ -290,7 +305,7 @@ public final class Peer {
         return refusesConnections;
     }
 
-    /** Whether there is proof that its process has ended. */
+    /** Returns true if there is proof that this peer's process has ended. */
     public boolean hasCrashed() {
         return hasCrashed;
     }
@@ -303,32 +318,32 @@ public final class Peer {
         return hasDiedInContact;
     }
 
-    /** Whether it died before it had entered the view that it is in. */
+    /** Returns true if this peer died as a joiner, before it had entered the view that lists it. */
     public boolean hasNeverEntered() {
         return crashReport != null && crashReport.isOfJoiner();
     }
 
-    /** Whether it can't answer now, as far as this member knows. */
+    /** Returns true if this peer has crashed or refuses connections, so that it can't answer now. */
     public boolean isGone() {
         return hasCrashed || refusesConnections;
     }
 
-    /** Whether it answers, as far as this member knows. */
+    /** Returns true if this peer is connected and responsive, as far as this member knows. */
     public boolean isAlive() {
         return isInboundUp && !isGone() && !isSuspected();
     }
 
     /**
-     * Whether it still answers at another address than a node of the same name. That node is a copy of its home, and
-     * not its next incarnation.
+     * Returns true if this peer is still alive at a different address than the given node with the same name. That node
+     * then runs on a copy of this peer's home directory, and is not its next incarnation.
      */
     public boolean isAliveBeside(Peer other) {
         return isAlive() && !address.equals(other.address);
     }
 
-    // ---- what it has reported
+    // ---- what the peer has reported
 
-    /** It is in this epoch, or in a later one. */
+    /** Records that this peer has reached at least the given epoch. */
     public void reachedEpoch(long reached) {
         epoch = reached;
     }
@@ -337,13 +352,13 @@ public final class Peer {
         return epoch;
     }
 
-    /** It has reported that it is in this view. */
+    /** Records the view that this peer has reported to be in. */
     public void setView(long timeline, long number) {
         viewTimeline = timeline;
         viewNumber = number;
     }
 
-    /** 0 until it has reported a view. */
+    /** Returns the timeline of the view that this peer has last reported, or 0 if it has reported none. */
     public long viewTimeline() {
         return viewTimeline;
     }
@@ -352,7 +367,7 @@ public final class Peer {
         return viewNumber;
     }
 
-    /** It can't keep up. The notice expires at this time. */
+    /** Records this peer's notice that its callbacks can't keep up. The notice expires at the given time. */
     public void announcedSlow(long untilNanos) {
         slowUntilNanos = untilNanos;
     }
@@ -361,7 +376,7 @@ public final class Peer {
         return slowUntilNanos > nowNanos;
     }
 
-    /** It closes its port for a while, or has opened it again. */
+    /** Records this peer's announcement that it closes its port for a while, or has reopened it. */
     public void announcedAway(boolean away) {
         isAway = away;
     }
@@ -374,7 +389,7 @@ public final class Peer {
         return sign != null && sign.isPausing(nowNanos);
     }
 
-    /** It has sent direct messages before it was in this member's view. */
+    /** Records that this peer has sent direct messages before it was in this member's view. */
     public void sentDirectEarly() {
         hasSentDirectEarly = true;
     }
@@ -383,7 +398,7 @@ public final class Peer {
         return hasSentDirectEarly;
     }
 
-    // ---- what the protocol knows
+    // ---- what was reported to the protocol
 
     /** Records whether a fact holds. Returns true if that is a change, which the caller must report to the protocol. */
     public boolean markReported(Fact fact, boolean holds) {
@@ -398,7 +413,7 @@ public final class Peer {
         return isReported(Fact.SUSPECTED);
     }
 
-    /** The protocol knows nothing about it. */
+    /** Clears all reported facts, because the protocol no longer has any information about this peer. */
     public void resetReported() {
         reported.clear();
     }

@@ -12,8 +12,9 @@ import org.consort.host.base.network.NetworkPath;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes that this member stays connected to, each over an outgoing link, for as long as there is a reason. Group's
- * thread.
+ * The set of nodes to which this member keeps an outgoing link: the members of the view, former members that may be
+ * alive, and temporary contacts such as joiners. A link is closed when there is no longer a reason for it. Used on the
+ * group's thread.
  */
 public final class Peers {
 
@@ -27,7 +28,7 @@ public final class Peers {
     private @Nullable Peer lastFound;
     private boolean dirty;
 
-    /** @param graceNanos for how long a member that left the view is kept */
+    /** @param graceNanos how long the link to a member is kept after it has left the view */
     public Peers(NetworkPath main, MemberId self, long graceNanos, SilenceDetector silence) {
         this.main = main;
         this.self = self;
@@ -35,7 +36,10 @@ public final class Peers {
         this.silence = silence;
     }
 
-    /** The peer of this identity; null if this member does not know it. For the hot path. */
+    /**
+     * Returns the peer with the given identity, or null if this member does not know it. It does not allocate, for use
+     * on the hot path.
+     */
     @Nullable
     public Peer find(MemberId id) {
         Peer last = lastFound;
@@ -53,7 +57,7 @@ public final class Peers {
         return all.values();
     }
 
-    /** The other members of the view. */
+    /** Returns the other members of the view. */
     public List<Peer> members() {
         List<Peer> members = new ArrayList<>(all.size());
         for (Peer peer : all.values()) {
@@ -64,7 +68,7 @@ public final class Peers {
         return members;
     }
 
-    /** True if something has changed that may have to be reported to the protocol. The call clears the flag. */
+    /** Returns true if something has changed that may have to be reported to the protocol, and clears that flag. */
     public boolean takeDirty() {
         boolean was = dirty;
         dirty = false;
@@ -75,19 +79,19 @@ public final class Peers {
         dirty = true;
     }
 
-    /** The network path to a node: the one that it is reached over, otherwise the main one. */
+    /** Returns the network path over which a node is reached, or the main path if the node is unknown. */
     public NetworkPath pathTo(MemberId id) {
         Peer peer = find(id);
         return peer == null ? main : peer.path();
     }
 
-    /** Whether a node is known, and reached over this path. */
+    /** Returns true if the node is known, and is reached over the given path. */
     public boolean isReachedOver(NetworkPath path, MemberId id) {
         Peer peer = find(id);
         return peer != null && peer.path() == path;
     }
 
-    /** Stays connected to a node over this path; a member of the view keeps its current path. */
+    /** Keeps a link to a node over the given path until the given time. A member of the view keeps its current path. */
     public Peer keepUntil(MemberId id, NetworkPath path, String address, long untilNanos) {
         Peer known = find(id);
         Peer peer = known != null && known.isMember() && known.path() != path ? known : newPeer(id, path, address);
@@ -96,7 +100,8 @@ public final class Peers {
     }
 
     /**
-     * Stays connected to the members of a view, and with those that left it without proof of their death.
+     * Updates the peers for a new view. Keeps links to its members, and to former members that were removed without
+     * proof of their death.
      *
      * @return the names of the members that were in the previous view and did not leave voluntarily, as far as this
      *     member knows
@@ -122,8 +127,8 @@ public final class Peers {
     }
 
     /**
-     * After a forced change, all nodes outside of the view may be alive on the timeline that this member has left:
-     * stays connected to them.
+     * Keeps the links to all nodes outside the view after a forced change, because they may be alive on the timeline
+     * that this member has left.
      */
     public void leaveBehind() {
         all.values().forEach(Peer::leftBehind);
@@ -152,7 +157,7 @@ public final class Peers {
         return false;
     }
 
-    /** The link from a node to this one came up or broke. */
+    /** Records that the incoming link from a node has come up or broken. */
     public void inbound(MemberId id, NetworkPath path, boolean up) {
         path.incoming(id, up);
         Peer peer = find(id);
@@ -161,7 +166,7 @@ public final class Peers {
         }
     }
 
-    /** There is proof that a node's process has ended. */
+    /** Records that there is proof that a node's process has ended. */
     public void crashed(Peer peer) {
         peer.crashed();
         markDirty();
@@ -183,7 +188,7 @@ public final class Peers {
         lastFound = null;
     }
 
-    /** Addresses of the members of the view and of those that departed. */
+    /** Returns the addresses of all known peers, such as the members of the view and departed members. */
     public List<String> addresses() {
         return all.values().stream()
                 .filter(peer -> !peer.address().isEmpty())
@@ -199,8 +204,8 @@ public final class Peers {
     }
 
     /**
-     * The members of the view are reached over another network path from now on, whose links are up already. Other
-     * nodes keep their paths.
+     * Switches the members of the view to another network path, whose links are already up. Other nodes keep their
+     * paths.
      */
     public void migrate(NetworkPath to, View view) {
         main = to;
@@ -214,7 +219,7 @@ public final class Peers {
         }
     }
 
-    /** A transport is open again: gives its path to the nodes that lost theirs when it was closed. */
+    /** Moves the peers whose path was closed to the given new path, after their transport has opened again. */
     public void reroute(NetworkPath path) {
         for (Peer peer : all.values()) {
             if (!peer.path().isOpen() && peer.path().transport.equals(path.transport)) {

@@ -3,15 +3,16 @@ package org.consort.host.kernel.peers;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How long the other members should wait for this member's answers. It is {@code response.timeout.ms}, unless this node
- * has recently measured longer pauses of its own. Group's thread.
+ * Computes how long the other members should wait for this member's answers, and how long this member waits for theirs.
+ * The timeout is {@code response.timeout.ms}, unless the node has recently measured longer pauses of its own. Runs on
+ * the group's thread.
  *
- * <p>Only pauses that are likely to recur count. A hang does not: if it raised the timeout, the next hang would stop
- * the group for longer.
+ * <p>Only pauses that are likely to recur count. A hang does not count, because if it raised the timeout, the next hang
+ * would stall the group for longer.
  */
 public final class ResponseTimeout {
 
-    /** A pause is remembered for one to two periods. */
+    /** The length of one measuring period. A pause is remembered for one to two periods. */
     private static final long PERIOD_NANOS = 60_000_000_000L;
 
     private final long minNanos;
@@ -34,7 +35,7 @@ public final class ResponseTimeout {
         this.maxNanos = maxNanos;
     }
 
-    /** The timeout that this member announces. */
+    /** Returns the timeout that this member announces to the other members. */
     public long ownNanos() {
         return Math.min(maxNanos, Math.max(minNanos, Math.max(currentNanos, previousNanos)));
     }
@@ -42,7 +43,7 @@ public final class ResponseTimeout {
     /**
      * Measures the pauses since the last tick. Returns true if they have raised the timeout.
      *
-     * @param lateNanos how long after its time this tick runs
+     * @param lateNanos how late this tick runs
      * @param collectionNanos for how long garbage collection has stopped the process so far
      * @param processorNanos the processor time that the process has used so far
      */
@@ -65,30 +66,40 @@ public final class ResponseTimeout {
         return ownNanos() > before;
     }
 
-    /** A busy machine adds at most a third. A much longer delay is a hang. */
+    /**
+     * Returns the timeout that covers a scheduling delay. Such a delay raises the timeout by at most a third, and a
+     * much longer delay is a hang and is ignored.
+     */
     private long forDelay(long lateNanos) {
         return lateNanos > 2 * minNanos ? 0 : Math.min(covering(lateNanos), minNanos + minNanos / 3);
     }
 
-    /** A collector uses the processor. If it did not, the process was stopped in the middle of a collection. */
+    /**
+     * Returns the timeout that covers a garbage collection pause. A pause that used little processor time is ignored,
+     * because the process was then stopped in the middle of a collection.
+     */
     private long forCollection(long pauseNanos, long usedNanos) {
         return 2 * usedNanos < pauseNanos ? 0 : covering(Math.min(pauseNanos, usedNanos));
     }
 
-    /** The next pause may be a little longer, and may begin just before a protocol's heartbeat is due. */
+    /**
+     * Adds a margin to a pause, because the next pause may be a little longer, and may begin just before a protocol's
+     * heartbeat is due.
+     */
     private long covering(long pauseNanos) {
         return pauseNanos + pauseNanos / 4 + minNanos / 3;
     }
 
     /**
-     * Sets the timeout for another member, from its report.
+     * Sets the timeout for another member, from that member's report.
      *
-     * @param announcedNanos the timeout that it asks for
-     * @param roundTripNanos the latest round-trip time to it; 0 if that is not known
+     * @param announcedNanos the timeout that the member asks for
+     * @param roundTripNanos the latest round-trip time to the member; 0 if that is not known
      */
     public void reported(Peer peer, long announcedNanos, long roundTripNanos) {
         if (roundTripNanos > 0) {
-            // The estimate falls at once and rises slowly, so it follows the network and not a hang.
+            // The estimate falls at once but rises slowly, so that it follows the network's latency and is not inflated
+            // by a hang.
             long known = peer.roundTripNanos;
             long limit = known == 0 ? maxNanos : known + known / 8 + minNanos / 64;
             peer.roundTripNanos = Math.min(roundTripNanos, Math.min(limit, maxNanos));
@@ -96,7 +107,10 @@ public final class ResponseTimeout {
         peer.responseNanos = Math.min(maxNanos, Math.max(announcedNanos, 2 * peer.roundTripNanos + minNanos / 3));
     }
 
-    /** How long to wait for a node's answer, if the configured timeout is {@code minNanos}. Does not allocate. */
+    /**
+     * Returns how long to wait for a node's answer, which is at least the configured timeout {@code minNanos}. Does not
+     * allocate.
+     */
     public static long of(@Nullable Peer peer, long minNanos) {
         return peer == null ? minNanos : Math.max(minNanos, peer.responseNanos);
     }

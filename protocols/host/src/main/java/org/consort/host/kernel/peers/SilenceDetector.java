@@ -5,19 +5,23 @@ import java.util.Map;
 import org.consort.MemberId;
 
 /**
- * Reports a member that has been silent for too long to the {@link FailureDetector}.
+ * Detects members that have been silent for too long, and reports them to the {@link FailureDetector}.
  *
- * <p>Any frame is a sign of life. How long is too long adapts: it is the configured timeout, extended to up to three
- * times its length if the member's signs of life have come in larger gaps. Three kinds of silence don't count: a pause
- * of this node itself, which shows as a late tick; a pause that the member has announced; and an outage of the network,
- * after which another member that fell silent at the same time is heard again. Links return one after the other, so the
- * rest gets a new timeout. A suspicion may be wrong; it ends with the next sign of life.
+ * <p>Any frame is a sign of life. The timeout is adaptive: it is the configured timeout, extended to up to three times
+ * its length if the member's signs of life have arrived with larger gaps. Three kinds of silence don't count: a pause
+ * of this node itself, which shows as a late tick; a pause that the member has announced; and a network outage. An
+ * outage is assumed when another member that fell silent at the same time responds again. Links come back one after the
+ * other, so the members that are still silent then get a new timeout. A suspicion may be wrong, and ends with the next
+ * sign of life.
  */
 public final class SilenceDetector {
 
     private static final int GAP_FACTOR = 3;
     private static final int STRETCH_LIMIT = 3;
-    /** The shortest time after which a protocol complains about a member. */
+    /**
+     * A pause of this node that exceeds this time counts as long. It is the shortest time after which a protocol
+     * complains about a member.
+     */
     private static final long LONG_PAUSE_NANOS = 1_000_000_000L;
 
     /** The liveness record of one member. */
@@ -29,7 +33,7 @@ public final class SilenceDetector {
         private long silentUntilNanos;
         private long graceUntilNanos = Long.MIN_VALUE;
         private boolean heard;
-        /** Whether this silence was already restarted once, after a network outage. */
+        /** True if the timeout was already restarted once during the current silence, after a network outage. */
         private boolean wasTimeoutRestarted;
 
         private boolean suspected;
@@ -40,25 +44,27 @@ public final class SilenceDetector {
             this.silentUntilNanos = nowNanos;
         }
 
-        /** Whether the member is suspected. */
+        /** Returns true if the member is suspected because of its silence. */
         public boolean isSuspected() {
             return suspected;
         }
 
-        /** Whether the member is in a pause that it has announced. */
+        /** Returns true if the member is in a pause that it has announced. */
         public boolean isPausing(long nowNanos) {
             return nowNanos < silentUntilNanos;
         }
 
-        /** A frame has arrived from the member. For the hot path: it does no lookup. */
+        /**
+         * Records that a frame has arrived from the member. It only sets a flag, because it is called on the hot path.
+         */
         public void alive() {
             heard = true;
         }
     }
 
-    /** Is notified of changes. */
+    /** Is notified when a suspicion begins or ends. */
     public interface Listener {
-        /** A member is suspected now, or no longer. */
+        /** Called when a member becomes suspected, or is no longer suspected. */
         void suspicion(MemberId member, boolean suspected, String why);
     }
 
@@ -71,7 +77,7 @@ public final class SilenceDetector {
     private long resumingUntilNanos = Long.MIN_VALUE;
 
     /**
-     * Creates a detector that watches nobody yet.
+     * Creates a detector that watches no member yet.
      *
      * @param timeoutNanos how long a member may be silent before it is suspected
      * @param tickNanos how often {@link #tick} will be called while a member is silent
@@ -92,7 +98,7 @@ public final class SilenceDetector {
         signs.remove(member);
     }
 
-    /** A member has announced a pause of at most this length. */
+    /** Records that a member has announced a pause of at most the given length. */
     public void announced(MemberId member, long pauseNanos, long nowNanos) {
         Liveness sign = signs.get(member);
         if (sign != null) {
@@ -102,25 +108,29 @@ public final class SilenceDetector {
 
     private void extendGracePeriod(Liveness sign, long untilNanos) {
         sign.silentUntilNanos = untilNanos;
-        // A member that was away needs some time until everything works with it again.
+        // The grace period lasts one timeout longer than the pause, because a member that was away needs some time
+        // until it is fully responsive again.
         sign.graceUntilNanos = sign.silentUntilNanos + timeoutNanos;
     }
 
-    /** Whether a member's silence is expected, or was until recently: it announced a pause, or the network failed. */
+    /**
+     * Returns true if a member's silence is expected, or was until recently, because the member has announced a pause
+     * or the network has failed.
+     */
     public boolean isInGracePeriod(MemberId member, long nowNanos) {
         Liveness sign = signs.get(member);
         return sign != null && nowNanos < sign.graceUntilNanos;
     }
 
     /**
-     * Whether this node itself was paused for more than a second, and has run for less than the timeout since. It is
-     * true before the first tick after the pause too.
+     * Returns true if this node itself was paused for more than a second, and has run for less than the timeout since.
+     * That includes the time before the first tick after the pause.
      */
     public boolean isResuming(long nowNanos) {
         return nowNanos < resumingUntilNanos || nowNanos - tickNanos - LONG_PAUSE_NANOS > tickedNanos;
     }
 
-    /** Checks the members at a tick, which runs this long after its time. */
+    /** Checks all members for silence. Called at every tick, with the time by which the tick is late. */
     public void tick(long nowNanos, long lateNanos) {
         boolean paused = lateNanos > Math.max(tickNanos, timeoutNanos / 8);
         if (paused) {
@@ -146,7 +156,10 @@ public final class SilenceDetector {
         }
     }
 
-    /** If others fell silent together with this member, the network failed: the timeouts of all of them restart. */
+    /**
+     * Called when a member responds after a long silence. If other members fell silent together with it, the network
+     * has failed, so the timeouts of all of them restart.
+     */
     private void restartTimeoutsAfterOutage(Liveness first, long nowNanos) {
         for (Liveness other : signs.values()) {
             if (other != first && fellSilentTogether(first, other)) {
@@ -156,7 +169,10 @@ public final class SilenceDetector {
         }
     }
 
-    /** Only once: if the others return one after the other, a dead member must not be trusted again each time. */
+    /**
+     * Restarts a silent member's timeout, but only once per silence. Otherwise a dead member would be trusted again
+     * each time another member returns.
+     */
     private void reset(Liveness silent, long nowNanos) {
         if (silent.wasTimeoutRestarted || silent.heard) {
             return;
@@ -206,8 +222,9 @@ public final class SilenceDetector {
     }
 
     /**
-     * Whether another member fell silent together with this one, without announcing it, and has some time left. It may
-     * be heard again in a moment. Without this rule, the protocol could exclude this member just before.
+     * Returns true if the silence may be a network outage: another member fell silent at the same time without
+     * announcing it, and its timeout has not expired yet. That member may respond again in a moment. Without this rule,
+     * the protocol could exclude the given member just before that.
      */
     private boolean mayBeOutage(Liveness silent, long nowNanos) {
         for (Liveness other : signs.values()) {
@@ -222,7 +239,7 @@ public final class SilenceDetector {
         return false;
     }
 
-    /** Whether a tick after this time has found a sign of life from each member. */
+    /** Returns true if a tick after the given time has found a sign of life from each member. */
     public boolean hasHeardAllSince(long sinceNanos) {
         for (Liveness sign : signs.values()) {
             if (sign.lastHeardNanos <= sinceNanos) {
@@ -232,7 +249,7 @@ public final class SilenceDetector {
         return true;
     }
 
-    /** For how long any of the members may be silent without being suspected. */
+    /** Returns the longest time for which any member may currently be silent without being suspected. */
     public long timeoutNanos() {
         return signs.values().stream().mapToLong(this::timeoutNanos).max().orElse(timeoutNanos);
     }
@@ -241,7 +258,7 @@ public final class SilenceDetector {
         return Math.max(timeoutNanos, Math.min(STRETCH_LIMIT * timeoutNanos, GAP_FACTOR * sign.largestGapNanos));
     }
 
-    /** How often this node itself was seen to have been paused. */
+    /** Returns how many pauses of this node itself were detected. */
     public long ownPauses() {
         return ownPauses;
     }

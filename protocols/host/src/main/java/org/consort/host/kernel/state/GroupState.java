@@ -45,13 +45,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this member knows of its group: how far it has applied the log, the view, the stack and its epoch, and whether
- * the group can continue. Most parts read it. {@link org.consort.host.kernel.membership.Membership} changes it for a
- * member; a node that is not a member yet follows the log with {@link #adopt} and {@code replay}. Group's thread.
+ * This member's central record of its group: how far it has applied the log, the view, the stack and its epoch, and
+ * whether the group can continue. Most components of the member read it. For a member,
+ * {@link org.consort.host.kernel.membership.Membership} changes it; a node that is not a member yet follows the log
+ * with {@link #adopt} and {@code replay}. Used on the group's thread.
  */
 public final class GroupState implements GroupSnapshot.Source {
     private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
-    /** A group that can't continue for a shorter time is not reported: that would be a false alarm. */
+    /**
+     * How long a stall must last before the group is reported as blocked. Reporting a shorter stall would be a false
+     * alarm.
+     */
     private static final long BLOCKED_NANOS = 100_000_000L;
 
     private final MemberContext context;
@@ -64,19 +68,22 @@ public final class GroupState implements GroupSnapshot.Source {
     private final Supplier<Optional<String>> updatingModel;
     private final StackValidator validator;
     private ResolvedStack stack;
-    /** Name of the transport that the log says the group runs on. A log may be recovered over another. */
+    /**
+     * The name of the transport that the group runs on according to the log. A node may be recovering its log over a
+     * different transport.
+     */
     private String transport;
 
     private long adoptedEpoch;
     private String stalled = "";
-    /** Whether an operator could force the group to continue. */
+    /** True if an operator could end the current stall by forcing the group. */
     private boolean isForceable;
 
     private Optional<String> excluded = Optional.empty();
     private long excludedNanos;
     private long blockedDueNanos;
 
-    /** @param updatingModel gives the name of a model whose bundle is being updated, if there is one */
+    /** @param updatingModel supplies the name of a model whose bundle is being updated, if there is one */
     public GroupState(
             MemberContext context,
             LogApplier applier,
@@ -109,7 +116,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return applier.lastIndex();
     }
 
-    /** The fingerprint of the group's history. */
+    /** Returns the fingerprint of the group's history. */
     public Lineage lineage() {
         return applier.lineage();
     }
@@ -127,17 +134,20 @@ public final class GroupState implements GroupSnapshot.Source {
         return machines().all().stream().allMatch(model -> model.machine().isComplete());
     }
 
-    /** Whether the log is kept on disk. */
+    /** Returns true if the log is kept on disk. */
     public boolean isDurable() {
         return storage.isDurable();
     }
 
-    /** Whether the log of the present epoch has begun on disk. */
+    /** Returns true if the group is durable, and the start of the current epoch is on disk. */
     public boolean isOnDisk() {
         return storage.isDurable() && storage.hasBegun();
     }
 
-    /** Whether this member has voted for a durable stack, or has one, and has yet to write its first snapshot. */
+    /**
+     * Returns true if this member runs a durable stack, or has voted for one, and has not written its first snapshot
+     * yet.
+     */
     public boolean awaitsFirstSnapshot() {
         return isDurable()
                 ? !isOnDisk()
@@ -165,8 +175,8 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /**
-     * Some parts of one model, without the IDs and fragments of messages. Empty if there is no such model, or it has no
-     * parts.
+     * Takes a snapshot of the given parts of one model, without the IDs and fragments of messages. Returns empty if
+     * there is no such model, or it has no parts.
      */
     public Optional<GroupSnapshot> partialSnapshot(String name, Set<String> parts) {
         return machines().enabled(levels()).stream()
@@ -185,18 +195,20 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /**
-     * Copies what the protocol of a group in memory holds beyond the present state, and appends the last applied index
-     * to its progress.
+     * Returns a copy of the entries that the protocol of an in-memory group holds beyond the applied state. The last
+     * applied index is appended to the tail's progress.
      */
     public UndeliveredTail undeliveredTail() {
-        // After an exclusion or the end of its epoch, a protocol passes entries that the state does not get.
+        // After an exclusion or the end of its epoch, a protocol moves past entries that are not applied to the state,
+        // so its tail would not follow on from the state.
         if (!context.isServing() || isDurable() || isEpochEnding() || excluded.isPresent()) {
             return UndeliveredTail.NONE;
         }
         try {
             UndeliveredTail tail = protocol().salvage();
             List<Long> progress = new ArrayList<>(tail.progress());
-            // The progress of a new member may not cover the state that it has received.
+            // A new member reports no tail, because its protocol's progress may not cover the state that it has
+            // received.
             boolean isNew = tail.entries().isEmpty() && lastIndex() == epochs.firstIndex();
             if (isNew || progress.isEmpty() || progress.get(progress.size() - 1) < 0) {
                 return UndeliveredTail.NONE;
@@ -224,17 +236,17 @@ public final class GroupState implements GroupSnapshot.Source {
         return entries;
     }
 
-    /** Identifies the present state. */
+    /** Returns the log position that identifies the current state. */
     public LogPosition position() {
         return new LogPosition(epoch(), lastIndex(), lineage().history());
     }
 
-    /** Becomes true when a model finds that this member's state can't be trusted. */
+    /** Returns the flag that is set when a model finds that this member's state can't be trusted. */
     public AtomicBoolean distrusted() {
         return context.distrusted();
     }
 
-    /** The present state without that of the models. */
+    /** Returns the head for a snapshot of the current state, which is everything except the state of the models. */
     public GroupSnapshot.Head head() {
         return head(levels(), applier.submissionIds(), applier.reassembler().partials());
     }
@@ -254,12 +266,12 @@ public final class GroupState implements GroupSnapshot.Source {
 
     // ---- the view
 
-    /** Empty until this node has the group's state. */
+    /** Returns the current view, or empty until this node has the group's state. */
     public Optional<View> findView() {
         return applier.view();
     }
 
-    /** Former members that may still have the group's state. */
+    /** Returns the former members that may still have the group's state. */
     public MissingMembers missing() {
         return missing;
     }
@@ -277,17 +289,23 @@ public final class GroupState implements GroupSnapshot.Source {
         return epochs.protocol().orElseThrow();
     }
 
-    /** Only while the group {@link #isDurable}. */
+    /**
+     * Returns the current protocol instance as a durable protocol. May only be called while the group
+     * {@link #isDurable}.
+     */
     public DurableProtocol durableProtocol() {
         return (DurableProtocol) protocol();
     }
 
-    /** True at a member, and at a node that has resumed the protocol from its log. */
+    /**
+     * Returns true if a protocol instance is running, as it is at a member, and at a node that has resumed the protocol
+     * from its log.
+     */
     public boolean hasProtocol() {
         return epochs.protocolOrNull() != null;
     }
 
-    /** This member's ordinal in the view. */
+    /** Returns this member's ordinal in the view. */
     public int ordinal() {
         View view = view();
         return view.members().get(view.rankOf(context.self())).ordinal();
@@ -298,8 +316,8 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /**
-     * Names of the nodes that may have the group's state if this one ends: the other members, and those left out that
-     * may be alive.
+     * Returns the names of the nodes that may have the group's state if this member ends: the other members, and the
+     * removed members that may still be alive.
      */
     public Set<String> otherNames() {
         Set<String> names = new TreeSet<>();
@@ -309,7 +327,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return names;
     }
 
-    /** The addresses of the view's members. */
+    /** Returns the addresses of the view's members. */
     public List<String> memberAddresses() {
         return applier.view()
                 .map(v -> v.members().stream()
@@ -318,7 +336,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 .orElse(List.of());
     }
 
-    /** Whether the group's state is in memory, and no other member in reach has it. */
+    /** Returns true if the group's state is only in memory, and no other reachable member has it. */
     public boolean hasLastCopy() {
         return !storage.isDurable()
                 && applier.lineage().entries() > 0
@@ -330,15 +348,15 @@ public final class GroupState implements GroupSnapshot.Source {
     }
 
     /**
-     * Generates a new timeline. If the group continues by itself, the timeline prevails over no other that was forced
-     * as often.
+     * Generates a new timeline. The timeline of an automatic continuation does not count as a force, so it gains no
+     * priority over another timeline that was forced equally often.
      */
     public long newTimeline(boolean isAutomatic) {
         long drawn = context.environment().timeBasedId();
         return isAutomatic ? Timelines.sibling(view().timeline(), drawn) : Timelines.forced(view().timeline(), drawn);
     }
 
-    /** The next view, with this member alone, on the given timeline. */
+    /** Returns the next view, on the given timeline, with this node as its only member. */
     public View viewAlone(long timeline) {
         View now = view();
         Member is = context.introduction();
@@ -358,37 +376,37 @@ public final class GroupState implements GroupSnapshot.Source {
 
     // ---- the stack
 
-    /** The network path that this member is on. */
+    /** Returns this member's main network path. */
     public NetworkPath mainPath() {
         return paths.main();
     }
 
-    /** The vote on a proposed stack. */
+    /** Returns the state of the vote on a proposed stack. */
     public StackVote vote() {
         return vote;
     }
 
-    /** The stack as it runs here, on the network path that this member is on. */
+    /** Resolves a stack on this member's main network path. Returns empty if its protocol is not installed. */
     public Optional<ResolvedStack> stackOf(ProtocolStack named) {
         return validator.stack(named, mainPath());
     }
 
-    /** The stack that the group runs on, or would run on if this node bootstrapped it. */
+    /** Returns the stack that the group runs on, or would run on if this node bootstrapped it. */
     public ResolvedStack stack() {
         return stack;
     }
 
-    /** Like {@link #stack}, but as the log names it. */
+    /** Like {@link #stack}, but in the form in which the log describes it. */
     public ProtocolStack namedStack() {
         return stack.over(transport);
     }
 
-    /** Whether the group runs on the transport that this member is on. */
+    /** Returns true if this member's main path is on the transport that the group runs on. */
     public boolean isOnGroupTransport() {
         return transport.equals(mainPath().transport);
     }
 
-    /** The epoch of the log here. */
+    /** Returns the epoch that this node's state has reached. */
     public long epoch() {
         return context.isServing() ? epochs.number() : adoptedEpoch;
     }
@@ -398,7 +416,9 @@ public final class GroupState implements GroupSnapshot.Source {
         return epochs.isEnding();
     }
 
-    /** Why this member could not continue with another stack in a view; empty if it could. */
+    /**
+     * Returns the reason why this member could not change to the wanted stack in the given view, or empty if it could.
+     */
     public Optional<String> refusal(ProtocolStack wanted, View view) {
         return validator
                 .refusal(wanted, view, stack, isDurable(), true)
@@ -410,17 +430,20 @@ public final class GroupState implements GroupSnapshot.Source {
                         .map(why -> why + ", so the state can't be written to disk; try again"));
     }
 
-    /** Why this member could not be forced to continue alone with another stack; empty if it could. */
+    /**
+     * Returns the reason why this member could not be forced to continue alone with the wanted stack, or empty if it
+     * could.
+     */
     public Optional<String> refusalToForce(ProtocolStack wanted) {
         return validator.refusal(wanted, viewAlone(newTimeline(true)), stack, isDurable(), false);
     }
 
-    /** The stack as it would run here on this network path; empty if its protocol is not installed. */
+    /** Resolves a stack on the given network path. Returns empty if its protocol is not installed. */
     public Optional<ResolvedStack> stackOf(ProtocolStack named, NetworkPath path) {
         return validator.stack(named, path);
     }
 
-    /** The group runs on this stack from now on, over this transport. */
+    /** Sets the stack and the transport that the group runs on from now on. */
     public void setStack(ResolvedStack next, String over) {
         stack = next;
         transport = over;
@@ -428,7 +451,10 @@ public final class GroupState implements GroupSnapshot.Source {
 
     // ---- following the log without being a member
 
-    /** Takes over what a snapshot has besides the models' states. Returns the reason if it can't. */
+    /**
+     * Adopts the head of a snapshot, which is everything except the models' states. Returns the reason if this node
+     * can't run with it.
+     */
     public Optional<String> adopt(GroupSnapshot.Head head) {
         Optional<String> missing = machines().check(VersionLevels.of(head)).or(() -> adoptStack(head.stack()));
         if (missing.isPresent()) {
@@ -445,7 +471,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     /**
      * Applies a block that was ordered before this node became a member. Returns the reason if this node can't follow
-     * from there.
+     * the log any further.
      */
     public Optional<String> replay(Block block) {
         applier.deliver(block, lastIndex() + 1, adoptedEpoch);
@@ -457,15 +483,15 @@ public final class GroupState implements GroupSnapshot.Source {
         applier.deliver(block, firstIndex, epoch);
     }
 
-    /** Applies a view without this node. */
+    /** Applies a view that does not contain this node. */
     public void replay(View view) {
         applier.install(view);
         vote.viewChanged(view);
     }
 
     /**
-     * Why this node can't follow the group from here. It then has to ask again on the transport that the group runs on
-     * now, like a new joiner.
+     * Returns the reason why this node can't follow the group over its current transport, or empty if it can. It then
+     * has to ask again on the transport that the group now runs on, like a new joiner.
      */
     public Optional<String> otherTransport() {
         return isOnGroupTransport()
@@ -473,7 +499,10 @@ public final class GroupState implements GroupSnapshot.Source {
                 : Optional.of("the group runs on transport '" + transport + "' now");
     }
 
-    /** Takes over the stack that the log has decided on, for the next epoch. Returns the reason if this node can't. */
+    /**
+     * Adopts the stack that the log has decided on, and advances to the next epoch. Returns the reason if this node
+     * can't run that stack.
+     */
     public Optional<String> followChange() {
         StackVote.Decision.Change change = vote.takeDecided().orElseThrow();
         adoptedEpoch++;
@@ -495,7 +524,7 @@ public final class GroupState implements GroupSnapshot.Source {
                 : Optional.of("the group runs on protocol '" + on.protocol() + "', which is not installed here");
     }
 
-    /** Called after a forced change: this is the stack from now on, and it is not stalled yet. */
+    /** Adopts the stack of a forced change, and clears the fixed voters, any exclusion and any stall. */
     public void forceStack(ProtocolStack forced) {
         adoptStack(forced).ifPresent(lost -> {
             throw new IllegalStateException(lost);
@@ -508,7 +537,7 @@ public final class GroupState implements GroupSnapshot.Source {
 
     // ---- whether the group can continue
 
-    /** Why the group can't continue now; empty if it can. */
+    /** Returns the reason why the group can't continue now, or an empty string if it can. */
     public String stalled() {
         return stalled;
     }
@@ -518,23 +547,26 @@ public final class GroupState implements GroupSnapshot.Source {
         return isForceable ? stalled : "";
     }
 
-    /** Why this member was excluded, if the protocol said so. */
+    /** Returns the reason why the protocol has excluded this member, or empty if it has not. */
     public Optional<String> excluded() {
         return excluded;
     }
 
-    /** The protocol has excluded this member. */
+    /** Records that the protocol has excluded this member. */
     public void excluded(String why) {
         excluded = Optional.of(why);
         excludedNanos = context.now();
     }
 
-    /** The protocol can't continue for this reason; empty if it can again. */
+    /** Records why the protocol can't continue. An empty reason means that it can continue again. */
     public void stalled(String why) {
         stalled(why, true);
     }
 
-    /** This node can't take part as long as this protocol is being replaced here. */
+    /**
+     * Marks the group as stalled at this node while the given protocol is being replaced. Forcing the group does not
+     * help with such a stall.
+     */
     public void stallForUpdate(String type) {
         stalled("protocol '" + type + "' is being replaced at this node", false);
     }
@@ -549,12 +581,12 @@ public final class GroupState implements GroupSnapshot.Source {
         }
     }
 
-    /** When the protocol excluded this member. */
+    /** Returns the time at which the protocol excluded this member. */
     public long excludedNanos() {
         return excludedNanos;
     }
 
-    /** Whether the group has been stalled for too short a time to report it. */
+    /** Returns true if the group is stalled, but not yet for long enough to be reported as blocked. */
     public boolean isBrieflyStalled() {
         return !stalled.isEmpty() && context.now() < blockedDueNanos;
     }

@@ -14,8 +14,8 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 
 /**
- * The members without which the group continued, and which may still have its state: their end is not known. Group's
- * thread.
+ * Tracks the former members that the group has continued without, and that may still have its state because they are
+ * not known to have ended. Used on the group's thread.
  */
 public final class MissingMembers {
 
@@ -23,7 +23,7 @@ public final class MissingMembers {
 
     private final Peers peers;
     private final Map<MemberId, List<String>> addresses = new LinkedHashMap<>();
-    /** Names of those that the group had left out before this node joined. */
+    /** The names of the members that were already missing before this node joined. */
     private final Set<String> earlier = new TreeSet<>();
 
     private List<Member> lastMembers = List.of();
@@ -32,7 +32,10 @@ public final class MissingMembers {
         this.peers = peers;
     }
 
-    /** A member that is no longer in the view is missing, unless it is known to have crashed. */
+    /**
+     * Updates the set for a new view. A member that is no longer in the view becomes missing, unless it is known to
+     * have crashed.
+     */
     public void entered(View view) {
         for (Member member : lastMembers) {
             Peer peer = peers.find(member.id());
@@ -48,22 +51,22 @@ public final class MissingMembers {
         lastMembers = view.members();
     }
 
-    /** Returns false if the member was missing already. */
+    /** Adds a member as missing. Returns false if it was already missing. */
     public boolean add(Member member) {
         return addresses.put(member.id(), addressesOf(member)) == null;
     }
 
-    /** Its crash is reported. Returns false if it was not missing. */
+    /** Removes a member whose crash was reported. Returns false if it was not missing. */
     public boolean crashed(MemberId id) {
         return addresses.keySet().removeIf(known -> known.equals(id) || id.succeeds(known)) | earlier.remove(id.name());
     }
 
-    /** A node was not admitted after all. Returns false if it was not missing. */
+    /** Removes a joiner that was not admitted after all. Returns false if it was not missing. */
     public boolean forget(MemberId joiner) {
         return addresses.remove(joiner) != null;
     }
 
-    /** Adds the missing members that the sponsor knows of. */
+    /** Sets the names of the missing members that this node's sponsor has reported. */
     public void learn(List<String> names) {
         earlier.clear();
         names.stream().limit(LIMIT).forEach(earlier::add);
@@ -73,14 +76,14 @@ public final class MissingMembers {
         return Set.copyOf(addresses.keySet());
     }
 
-    /** In alphabetical order. */
+    /** Returns the names of all missing members, in alphabetical order. */
     public List<String> names() {
         Set<String> names = new TreeSet<>(earlier);
         addresses.keySet().forEach(id -> names.add(id.name()));
         return List.copyOf(names);
     }
 
-    /** As far as they are known. */
+    /** Returns the addresses of the missing members, as far as they are known. */
     public List<String> addresses() {
         List<String> all = new ArrayList<>();
         addresses.values().forEach(all::addAll);

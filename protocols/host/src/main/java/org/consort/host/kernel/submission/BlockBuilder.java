@@ -10,12 +10,12 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Packs the waiting submissions of one level into the blocks that will contain them. Guarded by the lock of the
- * {@link SubmissionQueue}.
+ * Packs the waiting submissions of one delivery level into slabs, from which they are taken as blocks. Guarded by the
+ * lock of the {@link SubmissionQueue}.
  */
 final class BlockBuilder {
 
-    /** A slab that is being filled at one end and taken from at the other. */
+    /** A slab to which entries are appended at the end, while blocks are taken from its beginning. */
     private static final class Segment {
         final Slab slab;
         int taken;
@@ -29,7 +29,10 @@ final class BlockBuilder {
         }
     }
 
-    /** A slab of the pool, and the last submission in it; there is no last one while the slab is the newest. */
+    /**
+     * A slab that was borrowed from the pool, and the sequence number of the last submission in it. That number is not
+     * set while the slab is the newest.
+     */
     private static final class Lent {
         final SlabPool.Loan loan;
         long lastSeq = Long.MAX_VALUE;
@@ -59,9 +62,9 @@ final class BlockBuilder {
     }
 
     /**
-     * Makes room for an entry; false if no slab is free.
+     * Makes room for an entry. Returns false if no slab is free.
      *
-     * @param mayUseSpare whether it may use the pool's last slab
+     * @param mayUseSpare whether the entry may use the pool's last slab
      */
     boolean reserve(int length, boolean mayUseSpare) {
         Segment open = segments.peekLast();
@@ -85,7 +88,7 @@ final class BlockBuilder {
         return true;
     }
 
-    /** Whether the entry that is appended next is the first of a block. */
+    /** Returns true if the next appended entry will be the first of a block. */
     boolean beginsBlock() {
         return segments.getLast().entries == 0;
     }
@@ -121,7 +124,10 @@ final class BlockBuilder {
         return nextSeq++;
     }
 
-    /** Appends whole slabs of one entry each, that only lack their sequence numbers; returns that of the last. */
+    /**
+     * Appends slabs that each hold one complete entry, and fills in the sequence numbers. Returns the sequence number
+     * of the last entry.
+     */
     long appendWhole(Slab[] slabs) {
         closeOpen();
         for (Slab slab : slabs) {
@@ -137,7 +143,7 @@ final class BlockBuilder {
         return nextSeq - 1;
     }
 
-    /** Ends the open block: what comes next goes into another one. */
+    /** Closes the open slab, so that the next entry goes into a new slab and thus into another block. */
     void closeOpen() {
         Segment open = segments.peekLast();
         if (open != null) {
@@ -145,7 +151,7 @@ final class BlockBuilder {
         }
     }
 
-    /** Whatever is appended from now on must not be taken. */
+    /** Holds back all entries that are appended from now on, until {@code release} is called. */
     void hold() {
         closeOpen();
         lastToTake = nextSeq - 1;
@@ -155,14 +161,14 @@ final class BlockBuilder {
         lastToTake = Long.MAX_VALUE;
     }
 
-    /** Whether all entries before the hold have been taken. */
+    /** Returns true if a hold is in effect, and all entries before it have been taken. */
     boolean isHeld() {
         return handedSeq >= lastToTake;
     }
 
     /**
-     * All submissions up to this sequence number are delivered: whoever still holds their slabs has to limit that
-     * memory.
+     * Records that all submissions up to the given sequence number are delivered. Their slabs no longer count towards
+     * the pool's limit, so any code that still holds them has to bound that memory itself.
      */
     void delivered(long upTo) {
         while (!lent.isEmpty() && lent.getFirst().lastSeq <= upTo) {
@@ -182,14 +188,14 @@ final class BlockBuilder {
         return waitingBytes;
     }
 
-    /** The last sequence number that went to the protocol. */
+    /** Returns the last sequence number that was handed to the protocol. */
     long handedSeq() {
         return handedSeq;
     }
 
     /**
-     * Takes the pending entries of the oldest slab, up to the entry that reaches this positive size. On the group's
-     * thread.
+     * Takes the pending entries of the oldest slab as a block, up to and including the entry that reaches
+     * {@code maxBytes}, which must be positive. Must be called on the group's thread.
      */
     Taken take(int origin, int maxBytes) {
         while (true) {
@@ -229,7 +235,7 @@ final class BlockBuilder {
         return new Taken(block, false);
     }
 
-    /** Returns all slabs to the pool. On the group's thread. */
+    /** Returns all slabs to the pool. Must be called on the group's thread. */
     void clear() {
         segments.forEach(segment -> segment.slab.release());
         segments.clear();
@@ -238,7 +244,9 @@ final class BlockBuilder {
         waitingBytes = 0;
     }
 
-    /** A block that was taken, and whether its slab is the taker's to release. */
+    /**
+     * A block that was taken, and whether it is the last block of its slab, so that the caller has to release the slab.
+     */
     record Taken(@Nullable Block block, boolean last) {
         static final Taken NONE = new Taken(null, false);
     }

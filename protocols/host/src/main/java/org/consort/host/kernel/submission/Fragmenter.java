@@ -6,26 +6,26 @@ import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
 
 /**
- * Cuts a message into fragments. Heartbeats and small writes wait behind a block at each hop, so on a slow link, even
- * messages that would fit into one are cut.
+ * Splits a message into fragments. Heartbeats and small writes wait behind a block at each hop, so on a slow link, even
+ * a message that would fit into one block is split.
  */
 final class Fragmenter {
 
-    /** A payload above this gets slabs of its own, and always travels in fragments. */
+    /** A payload above this size gets its own slabs, and is always sent in fragments. */
     static final int WHOLE_LIMIT_BYTES = Block.LIMIT_BYTES / 2;
 
-    /** What a fragment adds to its part of the payload. */
+    /** The header bytes that each fragment adds to its part of the payload. */
     static final int OVERHEAD_BYTES = Entries.HEADER + Entries.FRAGMENT_HEADER;
 
     private static final int MIN_BYTES = 16 << 10;
     private static final int MAX_BYTES = Block.LIMIT_BYTES / 4;
 
-    /** A payload up to this size travels whole, however slow the links are. */
+    /** A payload up to this size is never split, however slow the links are. */
     static final int NEVER_CUT_BYTES = 2 * MIN_BYTES;
 
     private Fragmenter() {}
 
-    /** How much of a payload goes into each fragment while the protocol wants blocks of this size. */
+    /** Returns how many payload bytes go into each fragment, for the block size that the protocol currently wants. */
     static int partBytes(int blockBytes) {
         return (int) Math.max(MIN_BYTES, Math.min(MAX_BYTES, 2L * blockBytes));
     }
@@ -34,9 +34,7 @@ final class Fragmenter {
         return (payload.remaining() + partBytes - 1) / partBytes;
     }
 
-    /**
-     * Copies the payload into slabs of one fragment each; everything but the sequence numbers is in place afterwards.
-     */
+    /** Copies the payload into slabs of one fragment each. Only the sequence numbers remain to be filled in. */
     static Slab[] cut(int target, ByteBuffer payload, int partBytes) {
         Slab[] slabs = new Slab[count(payload, partBytes)];
         for (int i = 0; i < slabs.length; i++) {

@@ -4,8 +4,8 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The futures of submissions that have no outcome yet, in an array by sequence number: no node and no lookup per
- * message. Guarded by the lock of the {@link SubmissionQueue}.
+ * Holds the futures of the submissions that have no outcome yet. It is a circular array indexed by sequence number, so
+ * a message needs no node object and no hash lookup. Guarded by the lock of the {@link SubmissionQueue}.
  */
 final class PendingOutcomes {
 
@@ -17,9 +17,9 @@ final class PendingOutcomes {
     private long next = 1;
 
     /**
-     * Remembers the future of this sequence number, which is greater than all before.
+     * Stores the future for a sequence number, which must be greater than all earlier sequence numbers.
      *
-     * @param takenNanos when it was submitted; 0 if that is not to be remembered
+     * @param takenNanos the time of the submission; 0 if the time is not to be recorded
      */
     void add(long seq, Submission<?> future, long takenNanos) {
         while (seq - oldest >= slots.length) {
@@ -30,7 +30,10 @@ final class PendingOutcomes {
         next = seq + 1;
     }
 
-    /** Moves the futures of these sequence numbers to the array; null where there is none. */
+    /**
+     * Removes the futures of consecutive sequence numbers, starting at {@code seq}, and stores them in the array. An
+     * element is null if its sequence number has no future.
+     */
     void claim(long seq, @Nullable Submission<?>[] into) {
         for (int i = 0; i < into.length; i++) {
             long at = seq + i;
@@ -44,12 +47,15 @@ final class PendingOutcomes {
         }
     }
 
-    /** When the submission of this sequence number was made, if it is pending and its time was recorded; else 0. */
+    /**
+     * Returns the time of the submission with the given sequence number, or 0 unless it is pending and its time was
+     * recorded.
+     */
     long takenNanos(long seq) {
         return seq >= oldest && seq < next && slots[slot(seq)] != null ? taken[slot(seq)] : 0;
     }
 
-    /** When the oldest pending submission with a recorded time was made; 0 if there is none. */
+    /** Returns the time of the oldest pending submission whose time was recorded, or 0 if there is none. */
     long oldestNanos() {
         for (long seq = oldest; seq < next; seq++) {
             long nanos = takenNanos(seq);
@@ -61,8 +67,8 @@ final class PendingOutcomes {
     }
 
     /**
-     * A future of the newest submission. Unlike the user's own future, the user can't complete it. Null if the
-     * submission has its outcome.
+     * Returns a future that completes with the outcome of the newest submission, or null if that submission already has
+     * its outcome. Unlike the user's own future, the user can't complete or cancel it.
      */
     @Nullable
     CompletableFuture<?> newest() {
@@ -75,12 +81,14 @@ final class PendingOutcomes {
         return own;
     }
 
-    /** How many sequence numbers lie between the oldest without an outcome and the newest. */
+    /**
+     * Returns the number of sequence numbers from the oldest submission without an outcome to the newest submission.
+     */
     long span() {
         return next - oldest;
     }
 
-    /** The first sequence number that {@link #claim} may still answer. */
+    /** Returns the first sequence number for which {@link #claim} may still return a future. */
     long oldest() {
         return oldest;
     }

@@ -9,8 +9,8 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lends slabs of one size, and limits how many are lent and not settled. A slab comes back when its last holder
- * releases it. Thread-safe.
+ * A pool that lends direct slabs of one size, and limits how many are on loan. A loan stops counting when it is
+ * settled, and its slab returns to the pool when the last holder releases it. Thread-safe.
  */
 public final class SlabPool {
 
@@ -25,7 +25,7 @@ public final class SlabPool {
         limit = (int) Math.max(4, limitBytes / SLAB_BYTES);
     }
 
-    /** A slab, held once; none if all are lent. */
+    /** Lends a slab with a reference count of one. Returns null if the limit is reached. */
     @Nullable
     public Loan lend() {
         lock.lock();
@@ -42,12 +42,12 @@ public final class SlabPool {
         }
     }
 
-    /** How many more slabs it would lend. */
+    /** Returns how many more slabs can be lent. */
     int free() {
         return limit - (int) (lentBytes() / SLAB_BYTES);
     }
 
-    /** How many bytes are lent and not settled. */
+    /** Returns how many bytes are lent and not settled. */
     long lentBytes() {
         lock.lock();
         try {
@@ -67,8 +67,8 @@ public final class SlabPool {
         }
 
         /**
-         * The slab no longer counts towards the limit, even if somebody still holds it: its holders have to limit what
-         * they keep.
+         * Stops counting the slab towards the limit, even if it is still referenced. Its remaining holders have to
+         * bound the memory that they keep.
          */
         void settle() {
             lock.lock();
@@ -84,8 +84,8 @@ public final class SlabPool {
             lock.lock();
             try {
                 settle();
-                // More slabs than the limit were needed while somebody held many; the garbage collector takes the
-                // surplus.
+                // Settled slabs can make the pool allocate more slabs than its limit. The surplus is left to the
+                // garbage collector.
                 if (idle.size() < limit) {
                     idle.push(memory);
                 }

@@ -7,8 +7,8 @@ import org.consort.host.base.wire.Entries;
 import org.consort.spi.CallbackFuture;
 
 /**
- * The future of one submission. There are two kinds, so that neither users nor models need a second future for each
- * message.
+ * The future of one submission. It has one subclass for users and one for models, so that neither needs a second future
+ * per message to convert the result.
  */
 public abstract class Submission<T> extends CallbackFuture<T> {
 
@@ -16,16 +16,16 @@ public abstract class Submission<T> extends CallbackFuture<T> {
         super(beforeWaiting);
     }
 
-    /** The submission is in the log, and a model has responded with this result. */
+    /** Completes the submission, which was delivered with the given receipt, with the model's result. */
     public abstract void acknowledge(Receipt receipt, ByteBuffer result);
 
-    /** The submission is not in the log, or may not be. */
+    /** Fails the submission, which was not executed or has an unknown outcome. */
     public abstract void fail(Outcome.Failure<?> failure);
 
-    /** The kind of its entry. */
+    /** Returns the kind of the submission's entry. */
     abstract int kind();
 
-    /** Returns a future that passes its outcome on to this one, and that the submitter can't cancel or complete. */
+    /** Returns a future that passes its outcome on to this future, and that the submitter can't cancel or complete. */
     OfOutcome relay() {
         OfOutcome own = new OfOutcome(kind(), () -> {});
         own.thenAccept(this::finish);
@@ -40,7 +40,7 @@ public abstract class Submission<T> extends CallbackFuture<T> {
         }
     }
 
-    /** For users: completes with the receipt, or exceptionally. */
+    /** The future for users. It completes with the receipt, or exceptionally. */
     static final class OfReceipt extends Submission<Receipt> {
 
         OfReceipt(Runnable beforeWaiting) {
@@ -63,7 +63,7 @@ public abstract class Submission<T> extends CallbackFuture<T> {
         }
     }
 
-    /** For models and the host: completes with the outcome, never exceptionally. */
+    /** The future for models and the host. It completes with the outcome, and never exceptionally. */
     static final class OfOutcome extends Submission<Outcome<ByteBuffer>> {
 
         private final int kind;

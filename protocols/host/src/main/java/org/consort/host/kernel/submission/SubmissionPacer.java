@@ -5,21 +5,27 @@ import org.consort.MemberId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many bytes per second this member submits to the log, while a sponsor asks for that. Submissions leave in
- * small blocks at short intervals, so the group slows down but does not pause. A request expires unless the sponsor
- * repeats it. Group's thread.
+ * Limits how many bytes per second this member submits to the log, while a sponsor requests that so that its joiner can
+ * catch up. Submissions are sent in small blocks at short intervals, so the group slows down but does not pause. A
+ * request expires unless the sponsor repeats it. Runs on the group's thread.
  */
 public final class SubmissionPacer {
-    /** A rate that limits nothing. */
+    /** The rate that indicates that there is no limit. */
     public static final long UNLIMITED = Long.MAX_VALUE;
 
     private static final long SECOND = 1_000_000_000L;
     private static final int BLOCKS_PER_SECOND = 200;
 
-    /** At first, a large entry exceeds the rate rather than delaying the next one for longer than this. */
+    /**
+     * The longest delay that a large entry causes for the next entry during the first minute of a limit. The entry
+     * exceeds the rate instead of causing a longer delay.
+     */
     private static final long FIRST_WAIT_NANOS = SECOND / 5;
 
-    /** After a minute, waits may be longer. A joiner might never catch up with a stream of large entries otherwise. */
+    /**
+     * The longest delay that a large entry causes after the first minute. It is higher, because a joiner might
+     * otherwise never catch up with a stream of large entries.
+     */
     private static final long LATER_WAIT_NANOS = SECOND;
 
     private static final long LATER_NANOS = 60 * SECOND;
@@ -38,8 +44,8 @@ public final class SubmissionPacer {
     }
 
     /**
-     * A sponsor asks for a positive rate, or for none with {@link Long#MAX_VALUE}. The lowest request of all sponsors
-     * applies.
+     * Applies a sponsor's request for a positive rate limit, or for no limit if the rate is {@link Long#MAX_VALUE}. The
+     * lowest limit of all sponsors applies.
      */
     public void limit(MemberId from, long toBytesPerSecond, long nowNanos) {
         if (nowNanos >= untilNanos) {
@@ -52,12 +58,12 @@ public final class SubmissionPacer {
         }
     }
 
-    /** The sponsor whose request applies; empty if none does. */
+    /** Returns the sponsor whose limit currently applies, or empty if there is no limit. */
     public Optional<MemberId> limitedBy(long nowNanos) {
         return nowNanos < untilNanos ? Optional.ofNullable(sponsor) : Optional.empty();
     }
 
-    /** How large the next block may be; 0 if it has to wait. */
+    /** Returns the maximum size of the next block, or 0 if that block has to wait. */
     public int allowedBytes(long nowNanos) {
         isHolding = nowNanos < untilNanos && nowNanos < nextNanos;
         if (nowNanos >= untilNanos) {
@@ -66,7 +72,7 @@ public final class SubmissionPacer {
         return isHolding ? 0 : (int) Math.min(Integer.MAX_VALUE, bytesPerSecond / BLOCKS_PER_SECOND + 1);
     }
 
-    /** A block was submitted. */
+    /** Accounts for a block that was submitted, and computes when the next block may follow. */
     public void submitted(int bytes, long nowNanos) {
         if (nowNanos < untilNanos) {
             long fromNanos = Math.max(nextNanos, nowNanos - SECOND / BLOCKS_PER_SECOND);
@@ -75,12 +81,18 @@ public final class SubmissionPacer {
         }
     }
 
-    /** When a block that had to wait may be submitted; {@link Long#MAX_VALUE} if none had to. */
+    /**
+     * Returns the time at which a block that had to wait may be submitted, or {@link Long#MAX_VALUE} if no block is
+     * waiting.
+     */
     public long nextDeadlineNanos() {
         return isHolding ? nextNanos : Long.MAX_VALUE;
     }
 
-    /** A deadline has passed. A block that still has to wait will say so again. */
+    /**
+     * Clears the pending deadline after it has passed. If a block still has to wait, the next call of
+     * {@code allowedBytes} sets it again.
+     */
     public void deadline() {
         isHolding = false;
     }

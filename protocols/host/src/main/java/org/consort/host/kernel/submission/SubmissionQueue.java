@@ -18,23 +18,26 @@ import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes submissions from any thread, bounded in bytes and {@linkplain QueueLimit by time}, and hands them to the
- * group's thread as blocks: everything that waits when that thread next runs goes out together.
+ * Accepts submissions from any thread, and hands them to the group's thread as blocks. Everything that is waiting when
+ * that thread next runs is sent together. The queue is bounded in bytes and {@linkplain QueueLimit by waiting time}.
  *
  * <p>A submission is copied only once, directly to the memory that it is sent from. This happens under one short lock,
- * under which it also gets its sequence number. Each level has its own sequence numbers, so that a submission that is
- * lost on purpose leaves no gap in the log.
+ * under which the submission also gets its sequence number. Each delivery level has its own sequence numbers, so that a
+ * submission that is deliberately dropped leaves no gap in the log.
  */
 public final class SubmissionQueue {
 
     /**
-     * Models rely on entries of this size, whatever the memory budget is. The largest state change of a service fits.
+     * The entry size that models may always use, regardless of the memory budget. The largest state change of a service
+     * fits into it.
      */
     private static final long MODEL_ENTRY_BYTES = 22 << 20;
 
     private static final int BURST_BLOCKS = 128;
 
-    /** Until the protocol has been asked, the links may be slow. */
+    /**
+     * The block size that is assumed until the protocol has reported one. It is small, because the links may be slow.
+     */
     private static final int FIRST_BLOCK_BYTES = 8 << 10;
 
     private static final String TIME_LIMIT = "the limit of the queue for its present rate";
@@ -59,13 +62,14 @@ public final class SubmissionQueue {
     private LongConsumer delivered = nanos -> {};
 
     /**
-     * Creates a queue that refuses everything until it is opened.
+     * Creates a queue that rejects all submissions until it is opened.
      *
-     * @param limitBytes most memory of messages up to half a block, from submission to delivery
-     * @param largeLimitBytes the largest message, and most memory of all messages above half a block
-     * @param refusal why it is not open yet
+     * @param limitBytes the memory limit for the messages of up to half a block, from submission to delivery
+     * @param largeLimitBytes the size limit for one message, which is also the memory limit for all messages above half
+     *     a block together
+     * @param refusal the reason why the queue is not open yet
      * @param wake wakes the group's thread; called on submitting threads
-     * @param beforeWaiting throws on a thread that must not wait for the futures
+     * @param beforeWaiting throws an exception on a thread that must not wait for the futures
      */
     public SubmissionQueue(
             long limitBytes, long largeLimitBytes, String refusal, Runnable wake, Runnable beforeWaiting) {
@@ -80,11 +84,11 @@ public final class SubmissionQueue {
     }
 
     /**
-     * Reports how long submissions wait until they are delivered: for each block, the one that waited longest. Must be
-     * called before anything is submitted.
+     * Enables measuring how long submissions wait until they are delivered. For each block, the longest wait is
+     * reported. Must be called before anything is submitted.
      *
-     * @param clock nanoseconds, on any thread
-     * @param delivered gets each duration, on the group's thread
+     * @param clock supplies the time in nanoseconds, on any thread
+     * @param delivered receives each duration, on the group's thread
      */
     public void timed(LongSupplier clock, LongConsumer delivered) {
         this.clock = clock;
@@ -92,10 +96,11 @@ public final class SubmissionQueue {
     }
 
     /**
-     * Limits the messages above half a block by the memory budget, too. Must be called before anything is submitted.
+     * Additionally limits the messages above half a block by the memory budget. Must be called before anything is
+     * submitted.
      *
-     * @param eachBytes the largest message
-     * @param allBytes most memory of all of them, unless there is only one
+     * @param eachBytes the size limit for one message
+     * @param allBytes the memory limit for all such messages together; a single message may exceed it
      */
     public void budget(LongSupplier eachBytes, LongSupplier allBytes) {
         this.messageBudget = eachBytes;
@@ -103,8 +108,8 @@ public final class SubmissionQueue {
     }
 
     /**
-     * Accepts a submission, or rejects it immediately. Any thread; the payload is copied. Never completes
-     * exceptionally.
+     * Accepts a submission, or rejects it immediately. The payload is copied, and the future never completes
+     * exceptionally. May be called from any thread.
      */
     public CompletableFuture<Outcome<ByteBuffer>> submit(int kind, int target, ByteBuffer payload, Delivery level) {
         return submit(new Submission.OfOutcome(kind, beforeWaiting), target, payload, level);
@@ -122,7 +127,8 @@ public final class SubmissionQueue {
             failure = new Outcome.NotExecuted<>(
                     Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
         } else if (level == Delivery.RELIABLE && length > Fragmenter.NEVER_CUT_BYTES) {
-            // A joiner would lack the fragments from before its view, because they are not part of the state.
+            // A RELIABLE message can't be fragmented. A joiner would lack the fragments from before its view, because
+            // they are not part of the replicated state.
             failure = new Outcome.NotExecuted<>(
                     Reason.TOO_LARGE,
                     "a RELIABLE message may have " + Fragmenter.NEVER_CUT_BYTES + " bytes, but this one has " + length
@@ -138,7 +144,7 @@ public final class SubmissionQueue {
         return future;
     }
 
-    /** Returns why the submission was not taken; null if it was. */
+    /** Adds a small submission to the queue. Returns the reason if it is rejected, and otherwise null. */
     private Outcome.@Nullable Failure<?> add(Submission<?> future, int target, ByteBuffer payload, Delivery level) {
         boolean wakeNow;
         lock.lock();
@@ -181,9 +187,9 @@ public final class SubmissionQueue {
         if (failure != null) {
             return failure;
         }
-        // Copied outside the lock: the group's thread must not wait for megabytes.
+        // The payload is copied outside the lock, because the group's thread must not wait while megabytes are copied.
         Slab[] slabs = cut(target, payload);
-        // The caller's future is not this one: cancelling it frees no memory.
+        // The memory is accounted through a separate future, because cancelling the caller's future frees no memory.
         Submission.OfOutcome own = future.relay();
         own.thenRun(() -> largeDone(length));
         boolean wakeNow;
@@ -235,7 +241,10 @@ public final class SubmissionQueue {
         }
     }
 
-    /** The protocol's blocks grow with the rate, so they tell roughly how large a burst of messages may be. */
+    /**
+     * Returns true if a user's message exceeds the limit on waiting time. The allowed burst is derived from the
+     * protocol's block size, which grows with the group's throughput.
+     */
     private boolean isOverLimit(BlockBuilder builder, Submission<?> future, int length) {
         return future instanceof Submission.OfReceipt
                 && builder.limit.refuses(length, builder.waitingBytes(), (long) BURST_BLOCKS * blockBytes, clock);
@@ -267,7 +276,7 @@ public final class SubmissionQueue {
         refuse(new Outcome.NotExecuted<>(reason, why));
     }
 
-    /** Takes tallies from now on, although it refuses other submissions. */
+    /** Accepts tallies from now on, even while other submissions are rejected. */
     public void acceptTallies() {
         lock.lock();
         try {
@@ -287,9 +296,10 @@ public final class SubmissionQueue {
     }
 
     /**
-     * The next block of a level, if anything waits: borrowed until the next call of this. Group's thread only.
+     * Takes the next block of the given delivery level, if any submission is waiting. The block is only borrowed until
+     * the next call of this method. Must be called on the group's thread.
      *
-     * @param maxBytes positive; the entry that reaches this size is the block's last
+     * @param maxBytes a positive size; the entry that reaches this size is the block's last
      */
     public Optional<Block> take(Delivery level, int origin, int maxBytes) {
         settle();
@@ -314,7 +324,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Ends the loan of the block taken last. Group's thread only. */
+    /** Releases the block that was taken last. Must be called on the group's thread. */
     public void settle() {
         Slab slab = takenLast;
         if (slab != null) {
@@ -348,7 +358,8 @@ public final class SubmissionQueue {
     }
 
     /**
-     * The futures of this many submissions from this sequence number on; null where there is none or it is answered.
+     * Removes and returns the futures of {@code count} delivered submissions, starting at the given sequence number. An
+     * element is null if its entry has no future, or already has an outcome.
      */
     public @Nullable Submission<?>[] claim(Delivery level, long seq, int count) {
         @Nullable Submission<?>[] futures = new Submission<?>[count];
@@ -369,9 +380,11 @@ public final class SubmissionQueue {
     }
 
     /**
-     * The last call: refuses everything from now on and releases all memory. Group's thread only.
+     * Closes the queue, which rejects all submissions from now on, and releases all memory. Must be called on the
+     * group's thread.
      *
-     * @return completes every open submission: rejected if the protocol never got it, unknown if it did
+     * @return a task that fails every pending submission: as not executed if the protocol never received it, and
+     *     otherwise with an unknown outcome
      */
     public Runnable close(String why) {
         settle();
@@ -409,7 +422,7 @@ public final class SubmissionQueue {
         builder.clear();
     }
 
-    /** True if nothing waits and nothing that was taken is without an outcome. */
+    /** Returns true if no submission is waiting, and every accepted submission has its outcome. */
     public boolean isIdle() {
         lock.lock();
         try {
@@ -424,7 +437,10 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Completes when all that was taken at this level so far has its outcome. Any thread. */
+    /**
+     * Returns a future that completes when all submissions that were accepted so far at the given delivery level have
+     * their outcomes. May be called from any thread.
+     */
     public CompletableFuture<Void> settled(Delivery level) {
         lock.lock();
         try {
@@ -435,7 +451,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Entries that wait for the group's thread. */
+    /** Returns the number of entries that are waiting for the group's thread to take them. */
     public long waitingEntries() {
         lock.lock();
         try {
@@ -445,7 +461,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** For how long the oldest submission without an outcome has waited; 0 if there is none. */
+    /** Returns how long the oldest submission without an outcome has been waiting, or 0 if there is none. */
     public long waitsNanos() {
         long oldest = 0;
         lock.lock();
@@ -468,7 +484,7 @@ public final class SubmissionQueue {
         return sum;
     }
 
-    /** Bytes of memory in use, from submission to delivery. */
+    /** Returns the memory that is held by submissions that are not delivered yet, in bytes. */
     public long usedBytes() {
         lock.lock();
         try {
@@ -478,7 +494,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** How often the answer was BUSY. */
+    /** Returns how many submissions were rejected with BUSY. */
     public long busyCount() {
         lock.lock();
         try {
@@ -488,13 +504,14 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Whether any submission is queued. Does not take the lock. Group's thread. */
+    /** Returns true if any submission is queued. Does not take the lock. Must be called on the group's thread. */
     public boolean hasWaiting() {
         return hasWaiting;
     }
 
     private boolean wakeOnce() {
-        // A volatile write would wait until the payload has reached the cache.
+        // The flag is only written if it changes, because a volatile write would stall until the copied payload has
+        // reached the cache.
         if (!hasWaiting) {
             hasWaiting = true;
         }

@@ -18,7 +18,7 @@ class SeedsTest {
 
     private final Seeds seeds = new Seeds(() -> List.of("127.0.0.1:7800"), "a", 0, View.Policy.MAJORITY);
 
-    /** Like localhost where the node listens at 127.0.0.1. */
+    /** For example, the seed is "localhost" while the node listens on 127.0.0.1. */
     @Test
     void node_recognizes_itself_as_the_first_seed_under_another_host_name() {
         seeds.configure(List.of("localhost:7800"), Map.of());
@@ -44,7 +44,7 @@ class SeedsTest {
         assertEquals(true, haveAllAnswered());
     }
 
-    /** Containers return at other addresses each time. */
+    /** A restarted container gets a new address each time, so stale addresses accumulate. */
     @Test
     void stale_candidate_addresses_are_evicted_to_make_room_for_new_addresses() {
         seeds.configure(List.of("127.0.0.1:7800"), Map.of());
@@ -72,7 +72,10 @@ class SeedsTest {
         return search(lastSurvivor(), failure, 0, 10_000);
     }
 
-    /** Without a route, each attempt fails at once. */
+    /**
+     * If there is no route to the address, each connection attempt fails immediately, so many rounds pass in a short
+     * time.
+     */
     @Test
     void last_survivor_stops_waiting_for_a_seed_after_a_time_and_not_after_many_quick_rounds() {
         Seeds lookedUp = lastSurvivor();
@@ -98,7 +101,10 @@ class SeedsTest {
         return new Seeds(() -> List.of("a:7800"), "a", 1, View.Policy.LAST_SURVIVOR);
     }
 
-    /** Ten rounds a second, in which b fails in the same way. */
+    /**
+     * Runs ten discovery rounds per second, in each of which the connection to b fails with the given failure. Returns
+     * the nodes that are still awaited.
+     */
     private static Unheard search(Seeds lookedUp, ConnectFailure failure, long fromMillis, long untilMillis) {
         lookedUp.configure(List.of("a:7800", "b:7800"), Map.of());
         for (long millis = fromMillis; millis < untilMillis; millis += 100) {

@@ -43,7 +43,10 @@ class BurstDetectorTest {
         assertEquals(0, write(1000, 50));
     }
 
-    /** Returns how many bytes arrived during an overflow. */
+    /**
+     * Simulates writing the given amount at the given rate. Returns the number of bytes for which the detector reported
+     * an overflow.
+     */
     private long write(long mebibytes, long mebibytesPerSecond) {
         long overflowed = 0;
         for (long bytes = 0; bytes < mebibytes * MIB; bytes += BLOCK_BYTES) {

@@ -11,10 +11,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MemberEndTest {
 
-    /** Covers every combination. */
+    /**
+     * Covers every combination of the cause of the member's end, the user's request, and the trust in the member's
+     * state.
+     */
     @ParameterizedTest
     @CsvSource({
-        // cause, a trusted state, a distrusted one, a distrusted one that the others have taken over
+        // Columns: the cause, then the expected fate of a trusted state, of a distrusted state, and of a distrusted
+        // state that other members have taken over.
         "LEFT, KEEP, RESCUE, DROP",
         "EXCLUDED, KEEP, RESCUE, DROP",
         "MUST_REJOIN, KEEP, RESCUE, DROP",

@@ -28,7 +28,10 @@ class RecoveryPolicyTest {
 
     private static final List<String> NAMES = List.of("a", "b", "c");
 
-    /** Node a has applied 100 entries and stored 110. Node b has applied more, but can't read its log. */
+    /**
+     * Node a has applied 100 entries and stored 110. Node b has applied at least as many entries, but cannot read its
+     * log.
+     */
     @ParameterizedTest
     @CsvSource({"105, 1, a", "110, 1, a", "111, 1, b", "105, 2, b", "100, 2, a"})
     void node_with_an_unreadable_log_wins_only_if_no_readable_log_contains_its_state(
@@ -54,7 +57,7 @@ class RecoveryPolicyTest {
         return new Offer(0, copy, lastIndex, termId, false, tail.isEmpty(), "");
     }
 
-    /** The node that continues if the operator insists at node a. */
+    /** Returns the name of the node whose state is used if the operator forces the group to continue at node a. */
     private static String forced(Offer... offers) {
         Map<String, StateCopy> copies = new HashMap<>();
         for (int i = 0; i < offers.length; i++) {
@@ -67,7 +70,8 @@ class RecoveryPolicyTest {
     }
 
     /**
-     * Node b decides, and a has answered. The columns: b's copy, a's copy, what is unheard, the force, and the action.
+     * Node b makes the decision, and node a has answered. The columns are: b's copy of the state, a's copy, the
+     * unreachable node or other doubt, the operator's force option, and the expected action.
      */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
@@ -135,7 +139,10 @@ class RecoveryPolicyTest {
                         .action());
     }
 
-    /** Every combination of three copies, with each of the six directions between the nodes working or not. */
+    /**
+     * Checks every combination of three state copies, with each of the six one-way links between the nodes either
+     * working or broken.
+     */
     @Test
     void at_most_one_of_three_nodes_starts_the_group_and_no_entry_is_discarded() {
         List<StateCopy> copies = Stream.of(
@@ -151,7 +158,8 @@ class RecoveryPolicyTest {
                 .toList();
         for (int i = 0; i < 8 * 8 * 8; i++) {
             List<StateCopy> nodes = List.of(copies.get(i % 8), copies.get(i / 8 % 8), copies.get(i / 64));
-            // Members of one side decide as one.
+            // Skip combinations with several current members, because the members of one partition side make a joint
+            // decision.
             for (int heard = 0;
                     heard < 64 && nodes.stream().filter(StateCopy::isMember).count() < 2;
                     heard++) {
@@ -173,7 +181,8 @@ class RecoveryPolicyTest {
             }
         }
         assertTrue(starters <= 1, nodes::toString);
-        // A member with older state yields first, and then its copy is a retained one.
+        // A member with an older state first yields. Only after that does its copy count as a retained copy that takes
+        // part in the decision.
         boolean mustYield = nodes.stream().anyMatch(copy -> copy.isMember() && copy.index() < newest);
         if (heard == 63 && !anyDurable && !mustYield && !nodes.stream().allMatch(StateCopy.NONE::equals)) {
             assertEquals(1, starters, nodes::toString);
@@ -231,7 +240,10 @@ class RecoveryPolicyTest {
         }
     }
 
-    /** A kind, followed by the values that differ from the defaults. A copy with a size has a side. */
+    /**
+     * Parses a state copy from text: its kind, followed by the values that differ from the defaults. If the text
+     * specifies a size, the copy also describes a partition side.
+     */
     private static StateCopy copy(String text) {
         List<String> words = Arrays.asList(text.split("[ =]"));
         Kind kind = Kind.valueOf(words.get(0));

@@ -132,7 +132,7 @@ class ChunkTransferTest {
         assertEquals(List.of(1), blocks);
     }
 
-    /** Both ends, with a link between them that loses every seventh chunk. */
+    /** A sender and a receiver, connected by a link that loses every seventh chunk. */
     private final class Lossy implements ChunkReceiver.Owner {
         final LogTail tail = new LogTail(
                 Runnable::run,

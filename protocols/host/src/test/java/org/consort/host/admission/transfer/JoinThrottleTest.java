@@ -16,7 +16,7 @@ class JoinThrottleTest {
     private long logBytes;
     private boolean hasCaughtUp;
 
-    /** Returns the limit after so many ticks. The speeds are in bytes per second. */
+    /** Runs the given number of ticks and returns the throttle's last limit. The speeds are in bytes per second. */
     private long run(int ticks, long joinerSpeed, long logSpeed) {
         long limit = UNLIMITED;
         for (int i = 0; i < ticks; i++) {

@@ -20,7 +20,10 @@ import org.consort.spi.protocol.Block;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A link between a joiner and its sponsor that loses nothing and keeps the order, but delivers some chunks late. */
+/**
+ * Tests a state transfer over a link between a joiner and its sponsor that neither loses nor reorders chunks, but
+ * delivers some chunks late.
+ */
 class LateChunksTest {
 
     private static final long WINDOW = 4 << 20;
@@ -64,7 +67,10 @@ class LateChunksTest {
         assertEquals(0, toJoiner.size(), "confirmed chunks are sent again");
     }
 
-    /** How many bytes the joiner is behind after 200 ticks in which all that is sent arrives. */
+    /**
+     * Delays some chunks, and then runs 200 ticks in which every sent chunk arrives. Returns the number of bytes by
+     * which the joiner still lags.
+     */
     private long lagAfter(int bytes, int burst, int inTime) throws IOException {
         ChunkSender out = sponsor();
         out.snapshot().write(new byte[1000]);
@@ -81,7 +87,7 @@ class LateChunksTest {
         }
         deliver(in, inTime);
         in.credit();
-        in.credit(); // two ticks without news
+        in.credit(); // Simulate two ticks in which the joiner receives nothing.
         credits(out);
         out.pump();
         for (int tick = 0; tick < 200; tick++) {

@@ -75,7 +75,10 @@ class RecentLogTest {
         assertEquals(range(11, 100), blocks(sent));
     }
 
-    /** Each block has one entry and contains its index. The digest is the negative index. */
+    /**
+     * Appends blocks of the given size. Each block has one entry, which contains its own index. The digest of each
+     * block is its negated index.
+     */
     private void append(int count, int bytes) {
         for (int i = 0; i < count; i++) {
             last++;

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A snapshot is written, sent and read at the same time, by real threads. */
+/** Tests a snapshot that is written, sent and read concurrently by real threads. */
 @Timeout(60)
 class StreamingTest {
 
@@ -119,7 +119,7 @@ class StreamingTest {
         return group.submit(read).get();
     }
 
-    /** Both ends, on one group's thread. */
+    /** The sender and the receiver of one transfer. Both run on the same group thread. */
     private final class Transfer implements ChunkReceiver.Owner {
         final ChunkSender out;
         final ChunkReceiver in = new ChunkReceiver(group, this, WINDOW, true);
@@ -161,7 +161,7 @@ class StreamingTest {
 
         private boolean chunk(Chunk chunk) {
             sentBytes += chunk.bytes().remaining();
-            // After a loss, the reminder stands in for the tick.
+            // In place of the lost chunk, send the tail probe that a timer tick would normally send.
             group.execute(++chunks == lostChunk ? out::sendTailProbe : () -> arrive(chunk));
             return true;
         }

@@ -8,7 +8,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A sender that always has data, on a link with an unlimited queue, in virtual time. */
+/**
+ * Tests the congestion window in virtual time, with a sender that always has data and a link that has an unbounded
+ * queue.
+ */
 class CongestionWindowTest {
 
     private static final long MILLI = 1_000_000;
@@ -49,7 +52,7 @@ class CongestionWindowTest {
         assertTrue(share > 0.9, "used " + share);
     }
 
-    /** The group's own traffic delays the answers, except in a lucky moment occasionally. */
+    /** The group's own traffic delays the acknowledgements, except for occasional short periods with a low delay. */
     @Test
     void transfer_outpaces_the_log_of_a_busy_group_and_still_limits_its_queue() {
         logMegabits = 100;
@@ -63,7 +66,7 @@ class CongestionWindowTest {
         assertTrue(longestQueueNanos < 130 * MILLI, "queued for " + longestQueueNanos);
     }
 
-    /** Returns the share of the link's capacity that was used. */
+    /** Simulates the link for the given time. Returns the fraction of the link's capacity that was used. */
     private double run(long megabits, long tripMillis, long seconds) {
         long nanosPerByte = 8_000 / megabits;
         long before = received;

@@ -20,7 +20,10 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.GroupThread;
 import org.junit.jupiter.api.Test;
 
-/** The order of tasks while the thread changes under them. Each test chooses which thread runs when. */
+/**
+ * Tests that tasks keep their order while the member moves to another thread. Each test controls which thread runs
+ * when.
+ */
 class MemberExecutorTest {
 
     private final List<String> done = new ArrayList<>();
@@ -121,7 +124,7 @@ class MemberExecutorTest {
         assertEquals(List.of("handed over", "direct"), done);
     }
 
-    /** A channel whose thread runs when the test says so. */
+    /** A channel whose thread runs its tasks only when the test calls {@code runAll}. */
     private final class ManualChannel implements Channel, GroupThread {
         private final Queue<Runnable> tasks = new ArrayDeque<>();
         private boolean running;

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** A callback that runs for too long is reported. */
+/** Tests that a callback which runs for too long is reported. */
 class CallbacksTest {
 
     private final Callbacks callbacks = new Callbacks("orders", new CallingThread(), () -> 1 << 20);

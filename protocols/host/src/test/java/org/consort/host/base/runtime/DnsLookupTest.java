@@ -60,7 +60,7 @@ class DnsLookupTest {
         assertEquals(List.of("fd00::4"), lookup.addressesOf("[fd00::4]"));
     }
 
-    /** Knows only shop.svc.local. See RFC 1035, section 4.1. */
+    /** Runs a minimal DNS server that resolves only shop.svc.local. See RFC 1035, section 4.1. */
     private void serve(DatagramSocket server) {
         try {
             while (true) {
@@ -81,7 +81,7 @@ class DnsLookupTest {
                 server.send(new DatagramPacket(answer.array(), answer.position(), query.getSocketAddress()));
             }
         } catch (IOException closed) {
-            // The test is over.
+            // The test has ended and closed the socket.
         }
     }
 }

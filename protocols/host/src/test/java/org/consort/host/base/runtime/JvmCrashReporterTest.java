@@ -26,7 +26,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real processes end, and their crash reports arrive. */
+/** Ends real processes and checks that their crash reports arrive. */
 @Tag("full")
 class JvmCrashReporterTest {
 
@@ -66,7 +66,7 @@ class JvmCrashReporterTest {
         first.accept().close();
         assertEquals("end of a", answer(first));
         assertEquals("end of b", answer(second));
-        // It keeps trying addresses at which nothing listens, but not forever.
+        // The reporter keeps retrying addresses at which nothing listens, but eventually gives up and exits.
         reporter.onExit().get(20, TimeUnit.SECONDS);
         assertArrayEquals(new String[0], temporary.toFile().list());
     }
@@ -92,7 +92,8 @@ class JvmCrashReporterTest {
         reported.send("a");
         reported.exit();
 
-        // So it has to try again, although no other report is left.
+        // Close the first connection without a reply. The reporter must then retry, although it has no other report
+        // left.
         first.accept().close();
         assertEquals("end of a", answer(first));
     }
@@ -151,7 +152,7 @@ class JvmCrashReporterTest {
         old.destroyForcibly();
         old.onExit().get(20, TimeUnit.SECONDS);
         Await.until("a reporter", () -> reported.process.children().findAny().isPresent());
-        // This waits until the new one has the old report.
+        // This call returns only after the new reporter process has received the existing report.
         reported.set("b", address(second));
         reported.process.destroyForcibly();
 
@@ -232,7 +233,7 @@ class JvmCrashReporterTest {
         server.setSoTimeout(TIMEOUT_MILLIS);
     }
 
-    /** It deletes its classes when it has started. */
+    /** Waits until the reporter has started, which is when it deletes its temporary class files. */
     private void awaitStarted() {
         Await.until("no files", () -> temporary.toFile().list().length == 0);
     }

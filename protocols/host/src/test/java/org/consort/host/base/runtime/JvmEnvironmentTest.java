@@ -14,7 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JvmEnvironmentTest {
 
-    /** Such a thread closes a node in a try-with-resources block. The node still has to leave its groups. */
+    /**
+     * An interrupted thread may close a node at the end of a try-with-resources block. The node must still leave its
+     * groups.
+     */
     @Test
     void await_on_an_interrupted_thread_still_waits_and_preserves_the_interrupt_flag(@TempDir Path directory) {
         try (JvmEnvironment environment = new JvmEnvironment("a", directory, false)) {

@@ -45,7 +45,7 @@ class ListenersTest {
         assertEquals(List.of(), listeners.now());
     }
 
-    /** As Kotlin and some libraries throw them. */
+    /** Kotlin code and some libraries throw checked exceptions that no signature declares. */
     @Test
     void undeclared_checked_exception_in_one_listener_does_not_affect_other_listeners() {
         listeners.add(new GroupListener() {});

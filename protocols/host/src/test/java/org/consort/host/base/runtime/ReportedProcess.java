@@ -15,7 +15,10 @@ import org.consort.processes.Await;
 import org.consort.processes.NodeProcess;
 import org.consort.processes.Program;
 
-/** A JVM with a crash reporter, which a test can end in any way. It takes commands on standard input. */
+/**
+ * A child JVM that has a crash reporter, and that a test can terminate in any way. The child JVM reads commands from
+ * standard input.
+ */
 final class ReportedProcess implements AutoCloseable {
 
     final Process process;
@@ -35,12 +38,12 @@ final class ReportedProcess implements AutoCloseable {
         command("remove " + key);
     }
 
-    /** The member of this report has ended. */
+    /** Makes the child JVM send the report with this key now, as if the report's member had ended. */
     void send(String key) throws IOException {
         command("send " + key);
     }
 
-    /** The only node was opened or closed. */
+    /** Notifies the crash reporter that the JVM's only node was "opened" or "closed". */
     void node(String change) throws IOException {
         command("node " + change);
     }
@@ -53,7 +56,7 @@ final class ReportedProcess implements AutoCloseable {
         }
     }
 
-    /** The process of its crash reporter. */
+    /** Returns the process of the child JVM's crash reporter. */
     ProcessHandle reporter() {
         List<ProcessHandle> children = process.children().toList();
         if (children.size() != 1) {
@@ -62,7 +65,7 @@ final class ReportedProcess implements AutoCloseable {
         return children.get(0);
     }
 
-    /** Lets it return from its main method. */
+    /** Lets the child JVM return from its main method, and waits until it has exited. */
     void exit() throws IOException, InterruptedException {
         process.getOutputStream().close();
         if (!process.waitFor(20, TimeUnit.SECONDS)) {

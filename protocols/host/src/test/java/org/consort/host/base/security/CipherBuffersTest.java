@@ -13,7 +13,10 @@ import java.util.Set;
 import org.consort.spi.Slab;
 import org.junit.jupiter.api.Test;
 
-/** Buffers for sealed frames are reused, and the idle pool is bounded. */
+/**
+ * Tests that the buffers for encrypted or authenticated frames are reused, and that the pool of idle buffers is
+ * bounded.
+ */
 class CipherBuffersTest {
 
     private static final int MIB = 1 << 20;

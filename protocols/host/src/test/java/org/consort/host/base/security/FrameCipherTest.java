@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A sealed frame is accepted only once, in order and unchanged. */
+/**
+ * Tests that a sealed (authenticated or encrypted) frame is accepted only once, only in order, and only if it is
+ * unmodified.
+ */
 class FrameCipherTest {
 
     private static final byte[] KEY = "0123456789abcdef".getBytes(StandardCharsets.US_ASCII);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node's configuration lets it do, and what not. */
+/** Tests what a node's security settings allow and forbid. */
 class GroupSecurityTest {
 
     private static final String SECRET = " = 0123456789 0123456789 0123456789\n";
@@ -41,7 +41,9 @@ class GroupSecurityTest {
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** A port that others reach, or not; nobody opens a channel on it here. */
+    /**
+     * A stub transport whose port is either reachable from other machines or not. The tests never open a channel on it.
+     */
     private record Port(boolean isExposed) implements Transport {
         @Override
         public String type() {

@@ -8,14 +8,14 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** RFC 5869, appendix A: the cases with SHA-256, as far as the first block of their output goes. */
+/** Runs the SHA-256 test vectors of RFC 5869, appendix A. Only the first block of each output is checked. */
 class HkdfTest {
 
     private static byte[] hex(String text) {
         return HexFormat.of().parseHex(text);
     }
 
-    /** This many consecutive numbers. */
+    /** Returns {@code count} bytes with consecutive values, starting at {@code first}. */
     private static byte[] from(int first, int count) {
         byte[] bytes = new byte[count];
         for (int i = 0; i < count; i++) {

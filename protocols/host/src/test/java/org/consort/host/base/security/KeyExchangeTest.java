@@ -160,7 +160,8 @@ class KeyExchangeTest {
 
     @Test
     void public_key_that_would_make_the_shared_secret_predictable_is_denied() throws Denied {
-        // X25519 points of small order: whatever the other's key, what is shared is zero (RFC 7748, 6.1).
+        // These are X25519 points of small order, which make the shared secret zero whatever the peer's key is (RFC
+        // 7748, 6.1).
         byte[] zero = a.guard.dial().opening();
         Arrays.fill(zero, zero.length - 32, zero.length, (byte) 0);
         byte[] one = zero.clone();
@@ -252,7 +253,7 @@ class KeyExchangeTest {
         denied(end(AUTHENTICATED, ENCRYPTED, SECRET), end(AUTHENTICATED, ENCRYPTED, SECRET), lower, "changed levels");
     }
 
-    /** TLS has verified the names then. */
+    /** At level none, the list of members relies on TLS to have verified the node names. */
     @Test
     void member_list_is_also_enforced_at_security_level_none() {
         denied(end(NONE, NONE, ""), end(NONE, NONE, "", "b"));

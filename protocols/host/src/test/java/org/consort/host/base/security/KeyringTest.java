@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A file of secrets is read with care, and its secrets are never printed. */
+/** Tests that a secrets file is strictly validated, and that its secrets never appear in messages. */
 class KeyringTest {
 
     private static final String SECRET = "correct horse battery staple 0123456789";

@@ -10,7 +10,10 @@ import org.consort.MemberId;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.junit.jupiter.api.Test;
 
-/** Only a node that knows a secret can sign a crash report, and nobody can change it. */
+/**
+ * Tests that only a node that has one of the group's secrets can sign a crash report, and that a modified report is
+ * rejected.
+ */
 class SignedReportTest {
 
     private static final MemberId A = new MemberId("a", 1);

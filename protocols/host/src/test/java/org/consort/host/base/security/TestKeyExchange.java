@@ -8,7 +8,7 @@ import org.consort.spi.Settings;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 
-/** One exchange between two ends, step by step, with whatever an attacker puts in the place of a token. */
+/** Runs a key exchange between two ends step by step, and lets a simulated attacker replace any token. */
 final class TestKeyExchange {
 
     static final MemberId A = new MemberId("a", 1);
@@ -42,7 +42,11 @@ final class TestKeyExchange {
         }
     }
 
-    /** @param secrets separated by commas; each secret is also its own name */
+    /**
+     * Creates a link policy.
+     *
+     * @param secrets a comma-separated list of secrets; each secret's text is also used as its name
+     */
     static LinkPolicy policy(
             String group, SecurityLevel minimum, SecurityLevel level, String secrets, String... members) {
         return new LinkPolicy(
@@ -53,12 +57,12 @@ final class TestKeyExchange {
                         .toList()));
     }
 
-    /** What may be put in the place of a token. */
+    /** An attacker's modification: returns the bytes that are delivered in place of the given token. */
     public interface Change {
         byte[] of(Token token, byte[] bytes);
     }
 
-    /** The four tokens, and the messages that accompany them. */
+    /** The four handshake tokens, and the two messages ({@code HELLO} and {@code ANSWER}) that accompany them. */
     enum Token {
         OPENING,
         HELLO,
@@ -70,12 +74,12 @@ final class TestKeyExchange {
 
     private TestKeyExchange() {}
 
-    /** Runs a complete exchange, in which a dials b. */
+    /** Runs a complete exchange, in which node a connects to node b. */
     static void between(End dialling, End accepting) throws Denied {
         between(dialling, accepting, (token, bytes) -> bytes);
     }
 
-    /** The same, with a man in the middle. */
+    /** Runs a complete exchange in which a man in the middle applies the given change to each token. */
     static void between(End dialling, End accepting, Change change) throws Denied {
         LinkAuthenticator.Dialled dialled = dialling.guard.dial();
         LinkAuthenticator.Accepted accepted = accepting.guard.accept(change.of(Token.OPENING, dialled.opening()));

@@ -27,12 +27,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A log on real files, whose storage thread runs when the test says so. Each batch gets its own segment. */
+/**
+ * Tests a log on real files. The test decides when the storage thread runs. Each batch is written to its own segment.
+ */
 class EpochLogTest implements EpochLog.Owner {
 
     private final Deque<Runnable> storageTasks = new ArrayDeque<>();
 
-    /** The records in the files at each confirmation. */
+    /** For each confirmation that records are stored, the records that were in the log files at that moment. */
     private final List<List<Long>> confirmed = new ArrayList<>();
 
     private final List<String> reports = new ArrayList<>();
@@ -61,7 +63,10 @@ class EpochLogTest implements EpochLog.Owner {
         log.onSnapshotStable(0);
     }
 
-    /** The disk reads the clock around each fsync, which lets a test fail there. */
+    /**
+     * The clock of the {@code TimedDisk}, which reads it around each fsync. A test can make it throw to simulate an
+     * error during the fsync.
+     */
     private long readClock() {
         if (throwsError) {
             throw new InternalError("of the test");

@@ -83,7 +83,7 @@ class LastViewFileTest {
         }
     }
 
-    /** The power failed while the second view was written. Nobody relied on it yet. */
+    /** Simulates a power failure while the second view was being written. No node had relied on that view yet. */
     @Test
     void torn_write_of_a_view_leaves_the_previous_view_readable() throws IOException {
         write(1, 2);
@@ -95,7 +95,7 @@ class LastViewFileTest {
         }
     }
 
-    /** Without it, the node could bootstrap another group. */
+    /** If the view were treated as missing, the node could bootstrap a second group. */
     @Test
     void view_with_both_copies_damaged_is_an_error_and_not_treated_as_missing() throws IOException {
         write(1);
@@ -106,7 +106,7 @@ class LastViewFileTest {
         Files.write(only(), damaged);
         assertThrows(IOException.class, () -> LastViewFile.read(disk));
 
-        // The mark is made only after the first view is stable.
+        // The marker file is created only after the first view is durable, so a torn first write leaves no marker.
         Files.delete(directory.resolve("has-view"));
         for (int length = 0; length < good.length / 2; length++) {
             Files.write(only(), Arrays.copyOf(good, length));
@@ -124,7 +124,7 @@ class LastViewFileTest {
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
 
-    /** Without the mark, the node could bootstrap another group. */
+    /** Without the marker file, the node could bootstrap a second group. */
     @Test
     void discarded_view_is_an_error_and_not_treated_as_missing_unless_the_node_was_alone() throws IOException {
         LastViewFile file = new LastViewFile(disk);
@@ -137,7 +137,7 @@ class LastViewFileTest {
         assertEquals(Optional.empty(), LastViewFile.read(disk));
     }
 
-    /** The earlier view would allow the node to bootstrap the group. */
+    /** Falling back to the earlier view would wrongly allow the node to bootstrap the group. */
     @Test
     void earlier_view_is_not_used_if_writing_the_next_view_failed_for_lack_of_inodes() throws IOException {
         new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of(), Map.of()));

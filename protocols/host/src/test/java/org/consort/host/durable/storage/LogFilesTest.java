@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Files as the system keeps them, cut and damaged at every byte. */
+/** Tests the reading of real log files that are truncated or corrupted at every possible byte. */
 class LogFilesTest {
 
     private static final String FIRST = "000001-000001-000001.log";
@@ -81,14 +81,17 @@ class LogFilesTest {
         CorruptLogException refused = assertThrows(CorruptLogException.class, () -> LogFiles.read(disk));
         assertTrue(refused.getMessage().contains("the snapshot is missing"), refused.getMessage());
 
-        // A log that was deleted has none either.
+        // A completely deleted log has no snapshot either, but that is not an error.
         for (String name : disk.names()) {
             disk.delete(name);
         }
         assertTrue(LogFiles.read(disk).isEmpty());
     }
 
-    /** The mark says that all before it is stable; the batch behind it was acknowledged and is whole. */
+    /**
+     * A mark records that everything before it is durable. The batch after the mark is intact and was acknowledged, so
+     * it must not be lost.
+     */
     @Test
     void flipped_bit_in_a_durability_mark_never_silently_drops_the_batch_after_it() throws IOException {
         write(1, "a");
@@ -109,7 +112,7 @@ class LogFilesTest {
                     dropped.add(at - before);
                 }
             } catch (CorruptLogException refused) {
-                // Right: an operator learns of it.
+                // Rejecting the log is acceptable, because the operator is then notified.
             }
         }
 

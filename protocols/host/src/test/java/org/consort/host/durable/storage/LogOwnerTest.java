@@ -17,7 +17,7 @@ import org.consort.processes.Program;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A log belongs to one node, and one process at a time uses it. */
+/** Tests that a log belongs to one node, and that only one process at a time can use it. */
 class LogOwnerTest {
 
     @TempDir
@@ -63,7 +63,7 @@ class LogOwnerTest {
         }
     }
 
-    /** A snapshot may still be written when its node is closed. */
+    /** A snapshot may still be in the middle of being written when its node is closed. */
     @Test
     void a_closed_disk_neither_locks_the_directory_again_nor_changes_its_files() throws IOException {
         JvmDisk first = new JvmDisk(folder);

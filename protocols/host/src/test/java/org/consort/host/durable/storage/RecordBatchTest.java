@@ -16,7 +16,7 @@ class RecordBatchTest {
         for (int i = 0; i < 100_000; i++) {
             batch.add(new Frame().putLong(i));
         }
-        // As after a write that has failed.
+        // Consume the buffers once, as a failed write attempt would have done.
         batch.sealed(6).forEach(piece -> piece.position(piece.limit()));
 
         LogFileName name = new LogFileName(1, 1, 1);

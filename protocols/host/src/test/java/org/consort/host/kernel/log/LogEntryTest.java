@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class LogEntryTest {
 
-    /** Models are tested with buffers that tests create, and must find the same in a group. */
+    /** Model tests use ordinary big-endian buffers, so a payload in a real group must have the same byte order. */
     @Test
     void payload_is_read_only_and_has_the_byte_order_that_the_submitter_used() {
         ByteBuffer written = ByteBuffer.allocate(Long.BYTES).putLong(0, 1);

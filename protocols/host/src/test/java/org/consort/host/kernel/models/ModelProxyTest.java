@@ -15,10 +15,10 @@ import org.consort.Registration;
 import org.consort.spi.model.AwaitedRegistration;
 import org.junit.jupiter.api.Test;
 
-/** The object that users hold of a model's API, while versions of the model come and go. */
+/** Tests the proxy through which users access a model's API while the model is replaced by newer versions. */
 class ModelProxyTest {
 
-    /** An API of which one method is made of the others. */
+    /** A test API whose default methods are implemented in terms of its abstract method. */
     interface Api {
         String version();
 
@@ -31,7 +31,10 @@ class ModelProxyTest {
         }
     }
 
-    /** An API with each kind of call that is rejected between two versions. */
+    /**
+     * A test API with one asynchronous and one synchronous method. Both are rejected while no version of the model is
+     * active.
+     */
     public interface Calls {
         CompletableFuture<Long> request();
 

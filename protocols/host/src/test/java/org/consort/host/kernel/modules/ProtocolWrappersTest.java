@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProtocolWrappersTest {
 
-    /** The compiler does not notice a missing default method. */
+    /** The compiler does not report a wrapper that fails to override a default method, so this test checks it. */
     @ParameterizedTest
     @ValueSource(strings = {"GuardedProtocol", "GuardedContext", "InstalledProtocol"})
     void wrapper_overrides_every_default_method_of_its_interface(String wrapper) throws ClassNotFoundException {

@@ -16,7 +16,8 @@ class ResponseTimeoutTest {
     private long processor;
 
     /**
-     * A tick that is late by so much. Meanwhile the process has collected garbage, and used the processor, for so long.
+     * Simulates a timer tick that is late by {@code lateMillis}. The other two arguments are the garbage collection
+     * time and the CPU time that the process has used since the previous tick.
      */
     private boolean tick(long lateMillis, long collectionMillis, long processorMillis) {
         now += (100 + lateMillis) * MILLI;

@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/** The group takes 10 KB every millisecond, so 20 ms are 200 KB. */
+/**
+ * Tests the adaptive limit of the submission queue. In these tests the group drains 10 KB per millisecond, so a
+ * queueing delay of 20 ms corresponds to 200 KB.
+ */
 class QueueLimitTest {
 
     private static final long BURST_BYTES = 1_000_000;

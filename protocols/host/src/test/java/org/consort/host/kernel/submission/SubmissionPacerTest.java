@@ -56,7 +56,10 @@ class SubmissionPacerTest {
         assertEquals(600 * MILLI, waitNanos);
     }
 
-    /** The protocol may refuse blocks at that time. A deadline that stays in the past would make the thread spin. */
+    /**
+     * The protocol may be refusing blocks when the deadline passes. If the deadline then stayed in the past, the thread
+     * would spin.
+     */
     @Test
     void deadline_is_cleared_once_it_has_fired() {
         pacer.limit(A, 1_000, 0);

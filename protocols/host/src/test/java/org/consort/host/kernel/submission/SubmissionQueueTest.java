@@ -206,7 +206,7 @@ class SubmissionQueueTest {
         while (!submissions
                 .submitMessage(Entries.MESSAGE_TARGET, payload, Delivery.ATOMIC)
                 .isDone()) {
-            // until it is refused
+            // Keep submitting until the queue rejects a message.
         }
 
         for (int i = 0; i < 5; i++) {

@@ -17,18 +17,22 @@ import org.consort.feature.Features;
 import org.consort.spi.Blocking;
 
 /**
- * Reports a deployment to an operator, line by line. The shell and the HTTP API share it. The lines are produced on the
- * thread that calls {@link #follow}, so a slow client never delays the group's callbacks. For one thread.
+ * Reports the progress of a deployment to an operator, line by line. Both the shell and the HTTP API use this class.
+ * The lines are produced on the thread that calls {@link #follow}, so a slow client never delays the group's callbacks.
+ * Must be used by one thread only.
  */
 public final class DeploymentProgress {
 
-    /** Each state includes the earlier ones, so a slow client may miss some. */
+    /**
+     * The capacity of the queue of states. Dropping states for a slow client is harmless, because each state includes
+     * the progress of the earlier ones.
+     */
     private static final int QUEUED_STATES = 256;
 
     private static final int TRANSFER_STEPS = 10;
     private static final int KIB = 1 << 10;
 
-    /** An empty element marks the end. */
+    /** The deployment states that have not been reported yet. An empty element marks the end of the deployment. */
     private final BlockingQueue<Optional<Deployment>> states = new LinkedBlockingQueue<>(QUEUED_STATES);
 
     private final Set<String> reported = new HashSet<>();
@@ -46,14 +50,14 @@ public final class DeploymentProgress {
         result.whenComplete((last, failure) -> states.offer(Optional.empty()));
     }
 
-    /** The future of {@link Features#submit}. */
+    /** Returns the future that {@link Features#submit} returned. */
     public CompletableFuture<Deployment> result() {
         return result;
     }
 
     /**
-     * Reports the progress for at most this time. Returns true when the {@link #result} is known and all lines have
-     * been reported.
+     * Reports the progress for at most the given time. Returns true when the {@link #result} is known and all lines
+     * have been reported.
      */
     public boolean follow(Duration longest) throws InterruptedException {
         long deadlineNanos = System.nanoTime() + longest.toNanos();
@@ -99,7 +103,7 @@ public final class DeploymentProgress {
         }
         boolean removes = state.action() == Deployment.Action.REMOVE;
         for (MemberResult member : state.members()) {
-            // One entry can end a step and begin the next one. What has ended is reported first.
+            // One log entry can complete a step and begin the next one, so report the completed step first.
             boolean isStarting = member.step() == Deployment.Step.STARTING;
             report(isStarting ? new MemberResult(member.member(), Deployment.Step.INSTALLED, "") : member, removes);
         }
@@ -136,7 +140,7 @@ public final class DeploymentProgress {
         }
     }
 
-    /** A text from another member must not control the terminal. */
+    /** Replaces control characters with spaces, so that text from another member cannot control the terminal. */
     private static String printable(String text) {
         return text.replaceAll("\\p{Cc}", " ");
     }

@@ -9,10 +9,10 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
-/** The binary form of a group's features, in log entries, in snapshots and on disk. */
+/** Encodes and decodes a group's features for log entries, snapshots and files on disk. */
 public final class FeatureCodec {
 
-    /** UTF-8 needs at most three bytes for a {@code char}. */
+    /** The maximum encoded size of a feature's document. UTF-8 needs at most three bytes for a {@code char}. */
     private static final int JSON_BYTES = 3 * FeatureDefinition.MAX_JSON_CHARS;
 
     private FeatureCodec() {}

@@ -4,9 +4,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Runs the features of one group in a node's OSGi framework, and stores them on its disk. The name is that of the OSGi
- * Feature Launcher Service Specification (Compendium 8.1, chapter 160), whose runtime does the same for a framework
- * without a group.
+ * Runs the features of one group in a node's OSGi framework, and stores them on the node's disk. The name comes from
+ * the OSGi Feature Launcher Service Specification (Compendium 8.1, chapter 160), whose runtime does the same for a
+ * framework without a group.
  *
  * <p>Methods are called on the group's thread, and must not block. The runtime executes the calls one at a time, in
  * order. Each call describes the complete state to reach, and must work from any state: after a crash, a failure or a
@@ -17,18 +17,19 @@ import java.util.concurrent.CompletableFuture;
 public interface FeatureRuntime {
 
     /**
-     * Reads the features that {@link #commit} has stored, if their revision is greater than this one.
+     * Reads the features that {@link #commit} has stored, if their revision is greater than the given revision.
      *
-     * @return fails if they are newer, but can't be read
+     * @return a future that fails if the stored features are newer but cannot be read
      */
     CompletableFuture<Optional<StoredFeatures>> storedAfter(long revision);
 
     /**
      * Stores and verifies the jars of all features. Installs the bundles that this member would run, and checks that
-     * they resolve together. Changes nothing that runs. After this, {@link #commit} should need no more disk space.
+     * they resolve together. Does not change the running bundles and configurations. After this call, {@link #commit}
+     * should need no more disk space.
      *
-     * @return the number of replicated services that the change affects, and whose primary is at this member. Members
-     *     with fewer are updated first
+     * @return the number of replicated services that the change affects and whose primary is at this member. Members
+     *     with a lower number are updated first
      */
     CompletableFuture<Integer> prepare(FeatureTask task);
 
@@ -40,9 +41,10 @@ public interface FeatureRuntime {
     CompletableFuture<Void> start(FeatureTask task);
 
     /**
-     * Carries out a decision: stores the task's features durably, runs exactly their bundles and configurations, and
-     * deletes everything else. A rollback is a commit of the previous features. So is a join, of the group's features.
-     * Completes when the bundles are active and their replicated services are ready. Health checks are not run.
+     * Applies the group's decision: stores the task's features durably, runs exactly their bundles and configurations,
+     * and deletes everything else. A rollback calls this method with the previous features, and a joining node calls it
+     * with the group's features. Completes when the bundles are active and their replicated services are ready. Health
+     * checks are not run.
      */
     CompletableFuture<Void> commit(FeatureTask task);
 }

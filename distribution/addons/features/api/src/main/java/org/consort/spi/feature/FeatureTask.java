@@ -12,13 +12,13 @@ import org.consort.feature.FeatureSet;
  * The state that a {@link FeatureRuntime} must reach.
  *
  * @param all the group's features; every member stores all of them, because any member may bootstrap the group again
- * @param selected those that this member runs
+ * @param selected the features that this member runs
  * @param jars the jars of all features
  * @param timeout how long the call may take, from when the runtime begins to execute it
  */
 public record FeatureTask(FeatureSet all, List<FeatureDefinition> selected, JarSource jars, Duration timeout) {
 
-    /** Provides the jars of bundles. Any thread. */
+    /** Provides the jars of bundles. May be called from any thread. */
     @FunctionalInterface
     public interface JarSource {
 

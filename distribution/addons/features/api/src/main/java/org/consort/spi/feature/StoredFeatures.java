@@ -10,7 +10,7 @@ import org.consort.feature.FeatureSet;
  *
  * @param features the features, as they were last committed
  * @param jars the verified jars of all their bundles, by SHA-256; the buffers must not change afterwards
- * @param time when they were read; the history shows it
+ * @param time when the features were read from disk; the deployment history shows this time
  */
 public record StoredFeatures(FeatureSet features, Map<String, ByteBuffer> jars, Instant time) {
 

@@ -11,15 +11,23 @@ import org.consort.feature.FeatureReader;
 import org.consort.feature.Features;
 import org.consort.spi.feature.DeploymentProgress;
 
-/** Changes features for a client. Only a client that may do so gets one, and handlers have no other way. */
+/**
+ * Deploys features on behalf of a client. An instance can be created only for a client that is allowed to deploy, and
+ * request handlers have no other way to change features.
+ */
 final class ClientDeployer {
 
     private final ApiRequest request;
     private final Features features;
 
-    /** @throws Problem if the client may not deploy */
+    /**
+     * Checks that the request's client is allowed to deploy features.
+     *
+     * @throws Problem if the client may not deploy
+     */
     ClientDeployer(ApiRequest request) {
-        // A browser adds the token that its user once gave to the console. So no page may deploy, not even ours.
+        // Reject all web pages, including Consort's own console, because a browser automatically adds the token that
+        // its user once entered for the console.
         if (request.caller().isFromPage()) {
             throw new Problem(
                     Problem.FORBIDDEN,
@@ -31,7 +39,7 @@ final class ClientDeployer {
         this.features = request.model(Features.class);
     }
 
-    /** Reads the request's body, and downloads the bundles that it names. */
+    /** Reads the feature from the request's body, and downloads the bundles that the feature names. */
     FeatureArchive read(FeatureReader reader, Consumer<String> progress) {
         try {
             Optional<FeatureZip> local = request.attachment(FeatureZip.class);

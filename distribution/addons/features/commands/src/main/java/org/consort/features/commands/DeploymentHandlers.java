@@ -27,14 +27,15 @@ import org.consort.feature.FeatureReader;
 import org.consort.spi.feature.DeploymentProgress;
 
 /**
- * Installs, updates and removes features. A request keeps its thread and its jars until the deployment has ended. So
- * only operators get that far, and only one for each group.
+ * Handles the requests that install, update and remove features. A request occupies a thread and keeps its jars in
+ * memory until the deployment has ended. Therefore only requests from operators are accepted, and only one at a time
+ * for each group.
  */
 final class DeploymentHandlers {
 
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** An empty line of progress keeps the client, and any proxy, from timing out. */
+    /** After this many polls, an empty progress line is sent to keep the client and any proxy from timing out. */
     private static final int POLLS_PER_HEARTBEAT = 10;
 
     private static final String ADVICE = "if the deployment has begun, 'feature history' shows its result";
@@ -45,7 +46,11 @@ final class DeploymentHandlers {
 
     private final Supplier<Optional<FeatureReader>> reader;
 
-    /** @param reader is empty while the deployer is not running */
+    /**
+     * Creates the handlers.
+     *
+     * @param reader supplies the feature reader, or an empty result while the deployer is not running
+     */
     DeploymentHandlers(Supplier<Optional<FeatureReader>> reader) {
         this.reader = reader;
     }
@@ -84,7 +89,10 @@ final class DeploymentHandlers {
                         .succeedsIf("succeeded", true));
     }
 
-    /** In the container's shell, the deployer reads the files itself. Otherwise they are packed and uploaded. */
+    /**
+     * Sends the request to install or update a feature. In the container's shell, the deployer reads the feature's
+     * files directly. Otherwise the files are packed into a ZIP file and uploaded.
+     */
     private static String sendFeature(Conversation conversation, Endpoint.Request plain) throws IOException {
         List<?> repositories = (List<?>) conversation.values().getOrDefault("--repository", List.of());
         FeatureZip feature = new FeatureZip(

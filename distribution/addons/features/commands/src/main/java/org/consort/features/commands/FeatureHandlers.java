@@ -17,8 +17,8 @@ import org.consort.feature.Features;
 import org.consort.spi.access.Role;
 
 /**
- * Shows the features of a group, and their deployments, from this node's replica. {@link DeploymentHandlers} changes
- * them.
+ * Shows the features of a group and their deployments, as read from this node's replica. {@link DeploymentHandlers}
+ * handles the requests that change features.
  */
 final class FeatureHandlers {
 
@@ -82,7 +82,7 @@ final class FeatureHandlers {
                 "bundles",
                 feature.bundles().stream().map(FeatureHandlers::facts).toList());
         facts.put("problems", problems(features));
-        // Its configurations may contain passwords.
+        // Only operators may see the feature's document, because its configurations may contain passwords.
         if (request.caller().hasRole(Role.OPERATE)) {
             facts.put("document", feature.json());
         }
@@ -102,7 +102,7 @@ final class FeatureHandlers {
                         .toList()));
     }
 
-    /** The members that can't run the group's features. */
+    /** Returns the members that cannot run the group's features, each with its problem. */
     private static List<Map<String, String>> problems(Features features) {
         return features.members().stream()
                 .filter(each -> !each.problem().isEmpty())

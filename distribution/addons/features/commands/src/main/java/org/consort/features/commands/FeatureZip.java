@@ -28,8 +28,9 @@ import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
 
 /**
- * Packs a feature for a node that can't read this machine's disk: the document, and the jars that are found here. The
- * node looks for the other jars in its own repositories, and checks everything.
+ * Packs a feature into a ZIP file for a node that cannot read this machine's disk. The file contains the feature's
+ * document and the jars that can be found from this machine. The node looks for the remaining jars in its own
+ * repositories, and validates the whole feature.
  */
 final class FeatureZip {
 
@@ -44,7 +45,8 @@ final class FeatureZip {
      * Prepares to pack a feature.
      *
      * @param repositories the URLs or directories of Maven repositories
-     * @throws IllegalArgumentException if a directory does not exist, or a URL is invalid or does not protect downloads
+     * @throws IllegalArgumentException if a directory does not exist, or a URL is invalid or insecure (neither https
+     *     nor file)
      */
     FeatureZip(Path directory, String file, List<String> repositories, Consumer<String> progress) {
         this.file = directory.resolve(file);
@@ -62,7 +64,8 @@ final class FeatureZip {
         if (!uri.toString().matches("(file:/(//)?[^/]|https://).*")) {
             throw new IllegalArgumentException("--repository must be a directory or an https URL, not '" + given + "'");
         }
-        // Otherwise a typing error would fetch the bundles from the node's repositories instead.
+        // Without this check, a mistyped directory would silently make the node fetch the bundles from its own
+        // repositories.
         if (uri.getScheme().equals("file") && !Files.isDirectory(Path.of(uri))) {
             throw new IllegalArgumentException(
                     "--repository " + given + " is not a directory: check its path, or give an https URL");
@@ -71,8 +74,8 @@ final class FeatureZip {
     }
 
     /**
-     * Returns the body of the request. A ZIP file is sent as it is. So is invalid JSON, because the node explains the
-     * error better.
+     * Returns the body of the request. A file that is already a ZIP file is sent unchanged. Invalid JSON is also sent
+     * unchanged, because the node gives a better error message.
      */
     byte[] bytes() throws IOException {
         byte[] document = read(file);
@@ -82,7 +85,7 @@ final class FeatureZip {
         }
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         try (ZipOutputStream zip = new ZipOutputStream(bytes)) {
-            // Jars are compressed already.
+            // Jars are already compressed.
             zip.setLevel(Deflater.NO_COMPRESSION);
             add(zip, "feature.json", document);
             for (Object bundle : bundles) {
@@ -97,7 +100,10 @@ final class FeatureZip {
         return bytes.toByteArray();
     }
 
-    /** A document from someone else must not make this command send any file of the user. */
+    /**
+     * Resolves a path against the document's folder, and rejects paths outside that folder. An untrusted document must
+     * not be able to make this command upload arbitrary files of the user.
+     */
     private Path below(String path) throws IOException {
         if (path.startsWith("/") || List.of(path.split("/", -1)).contains("..")) {
             throw new IOException(file + ": the path '" + path
@@ -146,7 +152,10 @@ final class FeatureZip {
         }
     }
 
-    /** As on a node, a download must match the checksum that its repository has published. */
+    /**
+     * Checks that a downloaded jar matches the checksum that its repository has published. A node makes the same check
+     * for its downloads.
+     */
     private static void verify(URI address, byte[] jar) throws IOException {
         for (String algorithm : List.of("SHA-256", "SHA-1")) {
             String suffix = "." + algorithm.replace("-", "").toLowerCase(Locale.ROOT);
@@ -175,7 +184,7 @@ final class FeatureZip {
         connection.setConnectTimeout(TIMEOUT_MILLIS);
         connection.setReadTimeout(TIMEOUT_MILLIS);
         try (InputStream in = connection.getInputStream()) {
-            // One byte more than the limit, so that a jar that is too large is refused.
+            // Read one byte more than the limit, so that an oversized jar is detected and rejected later.
             return Optional.of(in.readNBytes(BundleArtifact.MAX_BYTES + 1));
         } catch (FileNotFoundException e) {
             return Optional.empty();

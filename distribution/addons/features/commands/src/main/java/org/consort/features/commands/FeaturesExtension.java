@@ -30,7 +30,7 @@ public final class FeaturesExtension implements Extension {
 
     private static final String MODEL = "features";
 
-    /** Present while the deployer is running. */
+    /** The deployer's feature reader; null while the deployer is not running. */
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     volatile @Nullable FeatureReader reader;
 
@@ -70,7 +70,10 @@ public final class FeaturesExtension implements Extension {
                 FeaturesExtension::items));
     }
 
-    /** Omits the documents, because their configurations may contain passwords. */
+    /**
+     * Returns a summary of each installed feature. The features' documents are omitted, because their configurations
+     * may contain passwords.
+     */
     private static Map<String, Map<String, Object>> items(Group group) {
         Features features = Inventory.model(group, Features.class, MODEL);
         Map<String, Map<String, Object>> items = new HashMap<>();

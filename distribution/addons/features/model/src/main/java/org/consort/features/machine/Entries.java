@@ -10,19 +10,19 @@ import org.consort.spi.ByteWriter;
 /** Encodes the model's log entries. {@link FeaturesStateMachine} decodes them. */
 final class Entries {
 
-    /** The first byte of an entry. */
+    /** The type of an entry, which is encoded in the entry's first byte. */
     enum Kind {
         /** Begins a deployment. */
         PROPOSE,
-        /** The next part of a jar that the deployment lacks. */
+        /** Carries the next chunk of a jar that the deployment needs and the group does not have yet. */
         CHUNK,
-        /** A member has finished a task. */
+        /** Reports that a member has finished a task. */
         REPORT,
-        /** A member's timer says that a round has taken too long. */
+        /** Reports that a round of the deployment has timed out, according to one member's timer. */
         EXPIRE,
-        /** A member has no runtime any more. */
+        /** Reports that a member no longer has a feature runtime. */
         WITHDRAW,
-        /** A member has signed installed features with a new secret. */
+        /** Carries new signatures for installed features, which a member has made with a new secret. */
         SIGN
     }
 
@@ -32,6 +32,8 @@ final class Entries {
     private Entries() {}
 
     /**
+     * Encodes the entry that begins a deployment.
+     *
      * @param token identifies the caller at the submitting member
      * @param signer signs each feature of the proposal
      */
@@ -42,7 +44,11 @@ final class Entries {
         return out.buffer();
     }
 
-    /** @param revision that of the installed features */
+    /**
+     * Encodes an entry with new signatures for installed features.
+     *
+     * @param revision the revision of the installed features
+     */
     static ByteBuffer sign(long revision, List<Renewal> renewals) {
         return begin(Kind.SIGN)
                 .putLong(revision)
@@ -73,7 +79,7 @@ final class Entries {
         return begin(Kind.WITHDRAW).buffer();
     }
 
-    /** Reads the ordinal of a constant. */
+    /** Reads an enum constant that is encoded as its ordinal. */
     static <E extends Enum<E>> E constant(ByteReader in, E[] values) {
         int ordinal = in.getByte();
         in.check(ordinal >= 0 && ordinal < values.length, "an unknown constant");

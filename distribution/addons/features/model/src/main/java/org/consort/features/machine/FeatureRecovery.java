@@ -11,13 +11,17 @@ import org.consort.spi.feature.StoredFeatures;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * The first step of a member: if the group has lost its latest state and this node has newer features on disk, it
- * restores them. The bootstrap node does so, and so does any joiner that has seen a deployment that the bootstrap node
- * missed. Until that succeeds, the node keeps its disk unchanged and is not ready. Group's thread.
+ * Restores the group's features from this node's disk, if the group has lost its latest state and the features on the
+ * disk are newer. This is the first step that a member takes. A restore is submitted by the bootstrap node, and by any
+ * joiner that has stored a deployment that the bootstrap node missed. Until the restore succeeds, the node leaves its
+ * disk unchanged and is not ready. Runs on the group's thread.
  */
 final class FeatureRecovery {
 
-    /** Each attempt may restart bundles at all members, so attempts become rare. */
+    /**
+     * The maximum pause between two attempts. The pause grows with each failure, because each attempt may restart
+     * bundles at all members.
+     */
     private static final int MAX_PAUSE_TICKS = 300;
 
     private final StateMachineContext context;
@@ -32,7 +36,11 @@ final class FeatureRecovery {
     private int ticksLeft;
     private String activity = "reading the features on this node's disk";
 
-    /** @param onChange calls {@link #advance} */
+    /**
+     * Creates the recovery for a newly attached runtime.
+     *
+     * @param onChange must call {@link #advance}
+     */
     FeatureRecovery(StateMachineContext context, FeatureRuntime runtime, Submitter submitter, Runnable onChange) {
         this.context = context;
         this.runtime = runtime;
@@ -40,7 +48,10 @@ final class FeatureRecovery {
         this.onChange = onChange;
     }
 
-    /** Takes the next step. Returns true when the group's features are the ones that this member should run. */
+    /**
+     * Takes the next step of the recovery. Returns true once nothing is left to restore, so that this member should run
+     * the group's features.
+     */
     boolean advance(FeatureState state) {
         if (!state.isRestorable() || state.status(context.group().self()).isPresent()) {
             return true;
@@ -111,7 +122,7 @@ final class FeatureRecovery {
                 : "this node can't read the features on its disk, and keeps trying: " + problem;
     }
 
-    /** Whether {@link #activity} describes a failure. */
+    /** Returns true if {@link #activity} describes a failure. */
     boolean hasFailed() {
         return hasFailed;
     }
@@ -124,7 +135,7 @@ final class FeatureRecovery {
         ticksLeft = Math.max(0, ticksLeft - 1);
     }
 
-    /** What this member is waiting for, as a message for operators. */
+    /** Returns what this member is waiting for, as a message for operators. */
     String activity() {
         return activity;
     }

@@ -44,7 +44,7 @@ final class FeatureState {
     private static final int HISTORY_RECORDS = 256;
 
     private final SortedMap<MemberId, MemberStatus> statuses = new TreeMap<>();
-    /** For the installed and the proposed features, by {@linkplain Signatures#subject subject}. */
+    /** The signatures of the installed and the proposed features, by {@linkplain Signatures#subject subject}. */
     private final Map<FeatureDefinition, Signatures> signatures = new HashMap<>();
 
     private FeatureSet installed = FeatureSet.EMPTY;
@@ -54,20 +54,22 @@ final class FeatureState {
     private List<Member> view = List.of();
 
     /**
-     * True until members start a change that an operator has made since {@link #restartIndex}. Until then, the newest
-     * features on any node's disk are the group's.
+     * True while features may be restored from a node's disk, in which case the newest features on any disk become the
+     * group's features. It becomes false when the members start a change that an operator has submitted since
+     * {@link #restartIndex}.
      */
     private boolean restorable = true;
 
     private long timeline;
-    /** The last view before which the group may have lost deployments. */
+    /** The log index of the most recent view before which the group may have lost deployments. */
     private long restartIndex;
     /**
-     * The time of that view. Revisions continue from it, so they exceed the lost ones, which may still be on a disk.
+     * The time of the view at {@code restartIndex}, in milliseconds. New revisions continue from this number, so they
+     * exceed the lost revisions, which may still be on a node's disk.
      */
     private long restartMillis;
 
-    /** What users can query. Immutable. */
+    /** The part of the state that users can query. Immutable. */
     record Summary(
             FeatureSet installed, Optional<Deployment> current, List<Deployment> history, List<MemberStatus> members) {
 
@@ -80,7 +82,7 @@ final class FeatureState {
      * Begins a deployment.
      *
      * @param signed the signatures of each feature of the proposal, in the same order
-     * @throws DeclinedException if it can't begin
+     * @throws DeclinedException if the deployment cannot begin
      */
     void propose(long index, MemberId submitter, Proposal proposal, List<Signatures> signed) {
         if (rollout.isPresent()) {
@@ -105,7 +107,7 @@ final class FeatureState {
         }
     }
 
-    /** Adds signatures to the installed features, unless these have changed since that revision. */
+    /** Adds signatures to the installed features, unless the features have changed since the given revision. */
     void renew(long revision, List<Entries.Renewal> renewals) {
         if (revision == installed.revision()) {
             renewals.forEach(each -> installed.get(each.feature()).ifPresent(found -> sign(found, each.signatures())));
@@ -150,7 +152,10 @@ final class FeatureState {
                 Stream.concat(others, next.stream()).toList());
     }
 
-    /** A version that no member runs can't be checked. Usually its condition has a typing error. */
+    /**
+     * Rejects the change if no member can run features, or if the new version selects no member. A version that no
+     * member runs cannot be checked, and usually its condition contains a typo.
+     */
     private void checkMembers(Optional<FeatureDefinition> feature) {
         if (runners().findAny().isEmpty()) {
             throw new DeclinedException(
@@ -167,7 +172,10 @@ final class FeatureState {
         }
     }
 
-    /** The previous version counts, because the group keeps it until the decision. */
+    /**
+     * Rejects the change if the group would have too many features, or its jars would exceed the limit. The jars of the
+     * previous version count too, because the group keeps them until the commit or rollback.
+     */
     private void checkSize(FeatureSet proposed, long limitBytes) {
         Map<String, Integer> sizes = new HashMap<>();
         for (BundleArtifact bundle : Stream.concat(installed.bundles().stream(), proposed.bundles().stream())
@@ -199,8 +207,8 @@ final class FeatureState {
     }
 
     /**
-     * Adds a chunk if it is the next one of the transfer. After a failed submission, the submitter sends the later
-     * chunks again.
+     * Appends a chunk if it is the next expected chunk of the transfer, and ignores it otherwise. If the submission of
+     * a chunk fails, the submitter also resends the later chunks.
      */
     void append(Rollout transfer, Jars.Chunk chunk, byte[] bytes, long index) {
         if (transfer.phase() == Phase.TRANSFERRING
@@ -212,7 +220,8 @@ final class FeatureState {
 
     void report(MemberId member, Report report) {
         Task task = report.task();
-        // A joiner whose report was overtaken by a decision must carry that out too, before it is ready.
+        // Ignore a report for an outdated revision. If a deployment committed before a joiner's report was delivered,
+        // the joiner must also apply that commit before it is ready.
         if (task.operation() == Task.Operation.COMMIT
                 && task.revision() == installed.revision()
                 && member(member).isPresent()) {
@@ -221,7 +230,10 @@ final class FeatureState {
         rollout.ifPresent(current -> current.reported(member, report));
     }
 
-    /** A member that has not carried out the decision in time is not ready until it reports that it has. */
+    /**
+     * Ends a round that has timed out. A member that has not applied the commit or rollback in time is not ready until
+     * it reports that it has applied it.
+     */
     void expire(long round) {
         for (MemberId member : rollout.map(current -> current.expired(round)).orElse(List.of())) {
             statuses.put(member, new MemberStatus(member, installed.revision(), Rollout.NO_ANSWER));
@@ -249,7 +261,7 @@ final class FeatureState {
     }
 
     /**
-     * Takes the decisions that the entries up to this index allow.
+     * Advances the current deployment as far as the entries up to this index allow.
      *
      * @param ended receives the deployment if it ends
      */
@@ -287,7 +299,7 @@ final class FeatureState {
                 .toList();
     }
 
-    /** The members that have a runtime, oldest first. */
+    /** Returns the members that have a feature runtime, oldest first. */
     private Stream<Member> runners() {
         return view.stream().filter(member -> statuses.containsKey(member.id()));
     }
@@ -302,7 +314,7 @@ final class FeatureState {
         return signatures.getOrDefault(Signatures.subject(feature), Signatures.NONE);
     }
 
-    /** The installed features, and then the proposed features. */
+    /** Returns the installed features, followed by the proposed features. */
     private Stream<FeatureDefinition> known() {
         return Stream.concat(
                 installed.features().stream(), rollout.stream().flatMap(each -> each.proposed().features().stream()));
@@ -316,7 +328,7 @@ final class FeatureState {
         return rollout;
     }
 
-    /** The member of the view with this identity. */
+    /** Returns the member of the current view with this ID, if any. */
     Optional<Member> member(MemberId id) {
         return view.stream().filter(member -> member.id().equals(id)).findFirst();
     }
@@ -329,7 +341,7 @@ final class FeatureState {
         return restorable;
     }
 
-    /** Whether these features from a node's disk should replace the group's. */
+    /** Returns true if the given features, which were read from a node's disk, should replace the group's features. */
     boolean wouldRestore(FeatureSet stored) {
         return restorable && stored.revision() > installed.revision();
     }

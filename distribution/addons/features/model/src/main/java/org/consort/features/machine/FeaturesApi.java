@@ -21,7 +21,7 @@ import org.consort.spi.feature.FeatureBackend;
 import org.consort.spi.feature.FeatureRuntime;
 import org.consort.spi.model.Model;
 
-/** The object that users and the node's runtime hold. Thread-safe. */
+/** The API object of the features model, which both applications and the node's feature runtime use. Thread-safe. */
 final class FeaturesApi implements Features, FeatureBackend {
 
     private final LocalRegistry registry;
@@ -39,7 +39,8 @@ final class FeaturesApi implements Features, FeatureBackend {
             return ValueFuture.failed(Model.notJoined(registry.group()));
         }
         FeaturesStateMachine machine = serving.get();
-        // The members check this too. Here it saves the transfer.
+        // The members make the same checks later. Checking here avoids transferring the jars of a change that would be
+        // refused.
         Optional<String> refusal = LocalRegistry.operatorRefusal(machine.context(), machine.self())
                 .or(() -> change.archive().flatMap(archive -> registry.securityRefusal()));
         if (refusal.isPresent()) {

@@ -18,17 +18,17 @@ import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Applies the log to the {@link FeatureState}. After each event, it lets the local parts do what the state now asks of
- * this member. While the group has features or anything is pending, a timer ticks once a second for timeouts, retries
- * and changed secrets.
+ * Applies the log to the {@link FeatureState}. After each event, it lets the local components, such as the submitter
+ * and the runtime driver, perform the actions that the new state requires of this member. While the group has features
+ * or anything is pending, a timer ticks once a second to handle timeouts, retries and changed secrets.
  */
 final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
 
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /**
-     * A runtime that reaches its timeout gets this long to report the cause, which is more useful than an expired
-     * round.
+     * The extra time after a task's timeout before its round expires. It lets the runtime report the cause of the
+     * timeout, which is more useful than a generic expiry.
      */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
@@ -132,7 +132,10 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         act();
     }
 
-    /** Acts on the state, unless this member is replaying entries from before it joined. */
+    /**
+     * Performs the local actions that the state requires, unless this member is replaying entries from before it
+     * joined.
+     */
     private void act() {
         if (state.member(self()).isEmpty()) {
             return;
@@ -160,8 +163,8 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     }
 
     /**
-     * Every member times each round. The first entry that says so ends the round, so the members' clocks need not
-     * agree.
+     * Submits an expiry entry if the current round has timed out. Every member times each round, and the first expiry
+     * entry in the log ends the round, so the members' clocks need not agree.
      */
     private void checkTimeout(Rollout current) {
         ticksInRound = current.round() == timedRound ? ticksInRound + 1 : 0;
@@ -205,17 +208,17 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         context().execute(this::act);
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     Submitter submitter() {
         return submitter;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     FeatureState.Summary summary() {
         return summary;
     }
 
-    /** Any thread. */
+    /** May be called from any thread. */
     Optional<String> whyNotReady() {
         return whyNotReady;
     }

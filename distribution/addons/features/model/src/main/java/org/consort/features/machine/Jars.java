@@ -18,15 +18,18 @@ import org.consort.models.ByteStreamWriter;
 import org.consort.spi.feature.FeatureTask;
 
 /**
- * The jars of a group, in chunks, by SHA-256. Immutable, so that snapshots and the runtime can read it on other
- * threads. The runtime verifies the digests; the group's thread has no time for that.
+ * The jars of a group, stored in chunks and keyed by SHA-256. Immutable, so that snapshots and the runtime can read it
+ * on other threads. The runtime verifies the digests, because hashing would take too long on the group's thread.
  */
 final class Jars implements FeatureTask.JarSource {
 
     static final long MAX_BYTES = 512L << 20;
     static final Jars EMPTY = new Jars(new TreeMap<>());
 
-    /** Small enough that other entries do not wait long behind a chunk. Only the last chunk of a jar is shorter. */
+    /**
+     * The size of a chunk, which is small enough that a chunk does not delay other entries for long. Only the last
+     * chunk of a jar may be shorter.
+     */
     static final int CHUNK_BYTES = 64 << 10;
 
     static final int DIGEST_BYTES = 64;
@@ -40,14 +43,15 @@ final class Jars implements FeatureTask.JarSource {
         this.chunks = chunks;
     }
 
-    /** The memory that they take, in whole chunks. */
+    /** Returns the memory that the jars take, counting every chunk at its full size. */
     long heapBytes() {
         return chunks.values().stream().mapToLong(List::size).sum() * CHUNK_BYTES;
     }
 
-    /** The chunks that these features still need, in the order in which they must arrive. */
+    /** Returns the chunks that are still missing for the given features, in the order in which they must arrive. */
     Stream<Chunk> missing(FeatureSet features) {
-        // A proposal can list one large jar 65,536 times, which must not stall the group's thread.
+        // Remove duplicates first. A proposal can list one large jar 65,536 times, and that must not stall the group's
+        // thread.
         return features.bundles().stream()
                 .map(bundle -> new Chunk(bundle.sha256(), 0, bundle.sizeBytes()))
                 .distinct()
@@ -60,7 +64,7 @@ final class Jars implements FeatureTask.JarSource {
                 .mapToObj(offset -> new Chunk(sha256, offset, Math.min(CHUNK_BYTES, size - offset)));
     }
 
-    /** Returns these jars with the next chunk of one. Keeps the array. */
+    /** Returns a copy of these jars with a chunk appended to one jar. The array is not copied. */
     Jars append(String sha256, byte[] chunk) {
         List<byte[]> longer = new ArrayList<>(chunksOf(sha256));
         longer.add(chunk);
@@ -69,7 +73,7 @@ final class Jars implements FeatureTask.JarSource {
         return new Jars(next);
     }
 
-    /** Returns only the jars of these features. */
+    /** Returns a copy that contains only the jars of the given features. */
     Jars retain(FeatureSet features) {
         SortedMap<String, List<byte[]>> next = new TreeMap<>();
         features.bundles().forEach(bundle -> next.put(bundle.sha256(), chunksOf(bundle.sha256())));

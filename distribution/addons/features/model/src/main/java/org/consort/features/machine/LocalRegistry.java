@@ -12,10 +12,10 @@ import org.consort.spi.feature.FeatureRuntime;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
-/** What a node keeps across the incarnations of its member: its settings and its runtime. Thread-safe. */
+/** Holds the node's settings and its feature runtime, which outlive the incarnations of its member. Thread-safe. */
 final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCounters> {
 
-    /** In place of a configured limit. */
+    /** The value of the size limit if none is configured. The limit is then derived from the memory budget. */
     static final long FROM_BUDGET = -1;
 
     private final Group group;
@@ -35,7 +35,7 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         return group;
     }
 
-    /** How large the jars of the group may become through a change that this node submits. */
+    /** Returns the maximum total size that the group's jars may reach through a change that this node submits. */
     long limitBytes() {
         return limitBytes != FROM_BUDGET
                 ? limitBytes
@@ -67,7 +67,10 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         };
     }
 
-    /** Why this node runs no features at the group's current security level; empty if it does. */
+    /**
+     * Returns the reason why this node refuses to run features at the group's current security level, or empty if the
+     * level is acceptable.
+     */
     Optional<String> securityRefusal() {
         if (allowsUnprotected || group.admin().security().isProtected()) {
             return Optional.empty();
@@ -79,12 +82,15 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
                         + " If this node is the only member, it applies the setting when you restart it, and loses any state in memory");
     }
 
-    /** Whether this node may run a feature that has these signatures. */
+    /** Returns true if this node may run a feature that has the given signatures. */
     boolean trusts(FeatureDefinition feature, Signatures signatures) {
         return allowsUnprotected || signatures.hasAnyOf(Signatures.of(group, feature));
     }
 
-    /** Why this node accepts no deployment from a member; empty if it does. */
+    /**
+     * Returns the reason why this node refuses deployments from the given submitter, or empty if the submitter is an
+     * operator.
+     */
     static Optional<String> operatorRefusal(StateMachineContext context, MemberId submitter) {
         return context.isOperator(submitter.name())
                 ? Optional.empty()

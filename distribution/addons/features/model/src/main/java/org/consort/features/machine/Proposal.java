@@ -13,13 +13,14 @@ import org.consort.spi.feature.FeatureCodec;
 import org.consort.spi.feature.StoredFeatures;
 
 /**
- * A change as it is in the log. It names its jars, which follow in chunks if the group lacks them.
+ * A change of features, as recorded in the log. It refers to its jars only by digest; the jars that the group lacks
+ * follow in chunks.
  *
- * @param name the feature that changes; empty for a restore
+ * @param name the name of the feature that changes; empty for a restore
  * @param features the new version of that feature, nothing for a removal, or all features for a restore
  * @param keepsWhere whether an update keeps the previous version's condition
  * @param timeoutMillis how long a member may take to start the feature
- * @param limitBytes the submitter's limit for all jars of the group
+ * @param limitBytes the submitter's limit for the total size of the group's jars
  */
 record Proposal(
         Action action,
@@ -47,24 +48,33 @@ record Proposal(
                 change.time());
     }
 
-    /** A smaller limit must not make the group lose features that it had. */
+    /**
+     * Returns the proposal to restore stored features. It uses the maximum size limit, so that a lower configured limit
+     * cannot make the group lose features that it already had.
+     */
     static Proposal restore(StoredFeatures stored) {
         long timeout = FeatureChange.DEFAULT_TIMEOUT.toMillis();
         return new Proposal(
                 Action.RESTORE, "", stored.features(), false, false, timeout, Jars.MAX_BYTES, stored.time());
     }
 
-    /** Whether the feature comes from the disk of a node that could not verify its signature. */
+    /**
+     * Returns true if this proposal restores a held feature, which means a feature from the disk of a node that could
+     * not verify its signature.
+     */
     boolean restoresHeld(FeatureDefinition feature) {
         return action == Action.RESTORE && feature.submitter().isEmpty();
     }
 
-    /** Whether members change one at a time, because the previous version is serving. */
+    /**
+     * Returns true if the members switch to the new version one at a time, because the previous version is still
+     * serving.
+     */
     boolean isRolling() {
         return action == Action.UPDATE || action == Action.RESTORE;
     }
 
-    /** Whether this brings a new version of one feature. */
+    /** Returns true if this proposal installs or updates one feature. */
     boolean addsVersion() {
         return action == Action.INSTALL || action == Action.UPDATE;
     }

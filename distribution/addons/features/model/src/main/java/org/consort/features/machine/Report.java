@@ -4,14 +4,17 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A member's result of a task.
+ * The result of a task, as a member reports it.
  *
- * @param primaries the result of {@link org.consort.spi.feature.FeatureRuntime#prepare}; otherwise 0
+ * @param primaries the result of {@link org.consort.spi.feature.FeatureRuntime#prepare}; 0 for other operations
  * @param problem why the task failed; empty if it succeeded
  */
 record Report(Task task, int primaries, String problem) {
 
-    /** The history keeps a problem for each member of each deployment. */
+    /**
+     * The maximum length of a problem. It is limited because the history keeps a problem for each member of each
+     * deployment.
+     */
     private static final int PROBLEM_CHARS = 2000;
 
     Report {

@@ -6,8 +6,8 @@ import org.consort.Delivery;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Gets the latest of a series of entries into the log, even if the group is busy at first. Each entry replaces the one
- * before it.
+ * Submits an entry to the log, and keeps it for a retry if the submission fails, for example because the group is busy.
+ * Each new entry supersedes the previous one, so only the latest entry is retried.
  */
 final class RetriedEntry {
 
@@ -17,7 +17,11 @@ final class RetriedEntry {
     private long submitted;
     private long answered;
 
-    /** @param onFailure must arrange for a call of {@link #retry} */
+    /**
+     * Creates an instance with no pending entry.
+     *
+     * @param onFailure is called when a submission fails, and must arrange for a call of {@link #retry}
+     */
     RetriedEntry(StateMachineContext context, Runnable onFailure) {
         this.context = context;
         this.onFailure = onFailure;

@@ -30,8 +30,8 @@ import org.consort.spi.feature.FeatureCodec;
  * </pre>
  *
  * <p>A phase consists of rounds. In a round, some members each execute one {@link Task}. The round ends when each of
- * them has reported or left, or when an entry says that it has expired. The event methods only record what happened;
- * {@link #advance} draws the conclusions.
+ * them has reported or left, or when a log entry declares the round expired. The event methods only record what
+ * happened; {@link #advance} makes the resulting transitions.
  */
 final class Rollout {
 
@@ -48,7 +48,10 @@ final class Rollout {
     /** The members whose reports this round waits for. */
     private final List<MemberId> awaited = new ArrayList<>();
 
-    /** The members that get a round each after this one, in this phase. */
+    /**
+     * The members that are waiting for their turn in this phase. Each of them gets a round of its own after the current
+     * round.
+     */
     private final List<MemberId> queue = new ArrayList<>();
 
     private Phase phase = Phase.TRANSFERRING;
@@ -57,11 +60,11 @@ final class Rollout {
     private String reason = "";
 
     /**
-     * A member that takes part.
+     * A member that takes part in the deployment.
      *
      * @param affected whether the deployment changes what the member runs
-     * @param canVerify whether its success says anything about the change; for a new version, only if it would run that
-     *     version
+     * @param canVerify whether the member's success is evidence that the change works. For a new version, this is true
+     *     only if the member would run that version
      */
     record Participant(MemberId id, boolean affected, boolean canVerify, int primaries, Step step, String problem) {
 
@@ -74,7 +77,11 @@ final class Rollout {
         }
     }
 
-    /** @param label see {@link Deployment#feature} */
+    /**
+     * Creates a deployment in the phase TRANSFERRING.
+     *
+     * @param label the description of the changed feature; see {@link Deployment#feature}
+     */
     Rollout(long id, MemberId submitter, Proposal proposal, String label, FeatureSet proposed, long totalBytes) {
         this.id = id;
         this.round = id;
@@ -87,7 +94,10 @@ final class Rollout {
 
     // ---- events
 
-    /** Records a chunk. The transfer may take any time while it makes progress, so each chunk begins a round. */
+    /**
+     * Records a transferred chunk. Each chunk begins a new round, which restarts the timeout, so the transfer may take
+     * any time as long as it makes progress.
+     */
     void transferred(int bytes, long index) {
         transferredBytes += bytes;
         round = index;
@@ -109,7 +119,9 @@ final class Rollout {
         }
     }
 
-    /** Returns the members that have not carried out the decision in time. */
+    /**
+     * Records that a round has timed out. Returns the members that have failed to apply the commit or rollback in time.
+     */
     List<MemberId> expired(long expiredRound) {
         if (expiredRound != round) {
             return List.of();
@@ -124,7 +136,7 @@ final class Rollout {
         return behind;
     }
 
-    /** A member has left the view, or has no runtime any more. */
+    /** Records that a member has left the view, or no longer has a runtime. */
     void left(MemberId member) {
         Participant before = participants.get(member);
         boolean hadTask = awaited.remove(member) || queue.remove(member);
@@ -135,7 +147,8 @@ final class Rollout {
             return;
         }
         update(before.at(Step.LEFT, ""));
-        // The new version may have killed it. An update that continued would then kill one member after the other.
+        // Roll back, because the new version may have crashed the member. If the update continued, it would crash one
+        // member after another.
         if (before.step() == Step.STARTING || before.step() == Step.HEALTHY) {
             fail(member.name() + " left the group after it had begun to run the new version");
         } else if (phase == Phase.STARTING && proposal.addsVersion() && !isVerified()) {
@@ -159,7 +172,7 @@ final class Rollout {
         }
     }
 
-    /** The first failure is the reason. */
+    /** Marks the deployment as failed. Only the first failure is kept as the reason. */
     private void fail(String why) {
         if (reason.isEmpty()) {
             reason = why;
@@ -169,7 +182,7 @@ final class Rollout {
     // ---- decisions
 
     /**
-     * Begins the next round if this one is over. Returns false if it has to wait for more events.
+     * Begins the next round if the current round is over. Returns false if the deployment has to wait for more events.
      *
      * @param members the members that have a runtime now, oldest first
      * @param index the index of the current entry
@@ -191,8 +204,9 @@ final class Rollout {
     }
 
     /**
-     * All members finish installing, so that the operator sees everything that is missing. In other phases, one failure
-     * is enough.
+     * Returns true if the current round is over. During the installation, the round waits for all members even after a
+     * failure, so that the operator sees everything that is missing. During the transfer and the start, one failure
+     * ends the round.
      */
     private boolean isRoundOver() {
         return switch (phase) {
@@ -219,7 +233,10 @@ final class Rollout {
         members.forEach(member -> await(member.id()));
     }
 
-    /** The first decision: installed everywhere. */
+    /**
+     * Takes the first decision, after all members have installed the bundles: begins the phase STARTING, or rolls back
+     * a dry run or an unverified change.
+     */
     private void start(List<Participant> members) {
         if (!isVerified()) {
             fail("all members that were to check the change have left the group");
@@ -229,8 +246,8 @@ final class Rollout {
             return;
         }
         phase = Phase.STARTING;
-        // Standbys come first, so that a service changes its primary only once. The sort keeps the youngest first among
-        // equals.
+        // Update standbys first, so that a service changes its primary only once. The sort is stable, so among members
+        // with the same number of primaries, the youngest is first.
         select(each -> each.affected() && each.step() == Step.INSTALLED).forEach(member -> queue.add(0, member));
         queue.sort(Comparator.comparingInt(member -> participant(member).primaries()));
         while (!proposal.isRolling() && !queue.isEmpty()) {
@@ -239,8 +256,8 @@ final class Rollout {
     }
 
     /**
-     * Whether a remaining member has checked the change. A bootstrap node has nobody to ask when it restores its
-     * features.
+     * Returns true if a member that has not left is able to check the change. A restore without any participants also
+     * counts as verified, because the bootstrap node is alone when it restores its features.
      */
     private boolean isVerified() {
         if (proposal.action() == Action.RESTORE && participants.isEmpty()) {
@@ -249,13 +266,16 @@ final class Rollout {
         return participants.values().stream().anyMatch(each -> each.canVerify() && each.step() != Step.LEFT);
     }
 
-    /** The second decision: healthy everywhere. */
+    /** Takes the second decision, after the new version is healthy at all members: begins the phase COMMITTING. */
     private void commit(List<Participant> members) {
         phase = Phase.COMMITTING;
         members.forEach(this::include);
     }
 
-    /** Members that serve with the new version return one at a time, after the member that has failed. */
+    /**
+     * Begins the rollback. In a rolling update, the members that already serve with the new version are rolled back one
+     * at a time, after the member that has failed.
+     */
     private void rollBack(List<Participant> members) {
         phase = Phase.ROLLING_BACK;
         queue.clear();
@@ -269,7 +289,10 @@ final class Rollout {
         }
     }
 
-    /** A member that joined during the deployment has not voted, but it carries out the decision with the others. */
+    /**
+     * Makes the round wait for a member. A member that joined during the deployment has not voted, but it applies the
+     * commit together with the other members.
+     */
     private void include(Participant member) {
         participants.putIfAbsent(member.id(), member);
         await(member.id());
@@ -307,7 +330,10 @@ final class Rollout {
         return submitter;
     }
 
-    /** Whether this member would run the new version. True for all members if there is none. */
+    /**
+     * Returns true if the given member would run the new version. Returns true for every member if the deployment has
+     * no new version.
+     */
     boolean canBeVerifiedBy(Member member) {
         return proposed.get(proposal.name())
                 .map(version -> version.selects(member))
@@ -318,7 +344,7 @@ final class Rollout {
         return proposal.action();
     }
 
-    /** The group's features if this deployment commits. */
+    /** Returns the features that the group will have if this deployment commits. */
     FeatureSet proposed() {
         return proposed;
     }
@@ -327,7 +353,7 @@ final class Rollout {
         return phase;
     }
 
-    /** Identifies the current round: the index of the entry that began it. */
+    /** Returns the ID of the current round, which is the index of the entry that began the round. */
     long round() {
         return round;
     }
@@ -337,8 +363,8 @@ final class Rollout {
     }
 
     /**
-     * How long a member may take in this round. A short limit for the health of the new version must not cut a rollback
-     * short.
+     * Returns how long a member may take in this round. The requested timeout applies to starting the new version.
+     * Other phases get at least the default timeout, so that a short requested timeout does not abort a rollback.
      */
     Duration timeout() {
         Duration asked = Duration.ofMillis(proposal.timeoutMillis());
@@ -346,16 +372,19 @@ final class Rollout {
         return phase == Phase.STARTING || isLonger ? asked : FeatureChange.DEFAULT_TIMEOUT;
     }
 
-    /** Whether the deployment decides what this member runs. */
+    /**
+     * Returns true if the given member takes part in the deployment, so that the deployment determines what the member
+     * runs.
+     */
     boolean involves(MemberId member) {
         Participant known = participants.get(member);
         return awaited.contains(member) || (known != null && known.step() != Step.LEFT);
     }
 
     /**
-     * The task that this round expects of a member, if any.
+     * Returns the task that a member must execute in this round, if any.
      *
-     * @param installed the revision of the group's features
+     * @param installed the revision of the group's installed features
      */
     Optional<Task> taskOf(MemberId member, long installed) {
         if (!awaited.contains(member)) {

@@ -6,12 +6,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
-/** Turns the failures of a runtime into messages. */
+/** Calls a feature runtime, and converts its failures to messages. */
 final class RuntimeCalls {
 
     private RuntimeCalls() {}
 
-    /** Calls the runtime. An exception from it must not stop the member, as one from the state machine would. */
+    /**
+     * Calls the runtime, and converts a thrown exception to a failed future. If the exception propagated through the
+     * state machine, it would stop the member.
+     */
     static <T> CompletableFuture<T> guarded(Supplier<CompletableFuture<T>> call) {
         try {
             return call.get();
@@ -20,7 +23,7 @@ final class RuntimeCalls {
         }
     }
 
-    /** Never empty, because an empty problem means success. */
+    /** Returns the message of a failure. The result is never empty, because an empty problem text means success. */
     static String message(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException ? requireNonNullElse(failure.getCause(), failure) : failure;

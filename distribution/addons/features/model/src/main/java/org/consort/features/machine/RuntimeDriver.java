@@ -15,8 +15,8 @@ import org.consort.spi.model.StateMachineContext;
 
 /**
  * Makes this member's runtime follow the replicated state, and reports the results. It derives the next task from the
- * state alone, so a joiner, a member that has restarted and a member in a deployment all use the same code. Group's
- * thread.
+ * state alone, so a joiner, a member that has restarted and a member in a deployment all use the same code. Runs on the
+ * group's thread.
  */
 final class RuntimeDriver {
 
@@ -35,22 +35,26 @@ final class RuntimeDriver {
     private Optional<FeatureRuntime> runtime = Optional.empty();
     private Optional<FeatureRecovery> recovery = Optional.empty();
 
-    /** The last task that the runtime was given, and its result. */
+    /** The last task that was given to the runtime. The field {@code call} holds the task's result. */
     private Optional<Task> task = Optional.empty();
 
     private CompletableFuture<?> call = CompletableFuture.completedFuture(0);
     private int ticksToRetry;
 
-    /** The features that the last task does not run, because they have no valid signature. */
+    /** The held features, which the last task does not run because they have no valid signature. */
     private List<FeatureDefinition> held = List.of();
 
     /**
-     * True until the log says that a runtime was detached. The next one must wait for that, or it would count as ready
-     * at once.
+     * True from the time that a runtime is detached until this member's withdrawal is delivered from the log. A new
+     * runtime must wait for the withdrawal, or it would immediately count as ready.
      */
     private boolean isWithdrawing;
 
-    /** @param onChange calls {@link #drive} */
+    /**
+     * Creates a driver that has no runtime yet.
+     *
+     * @param onChange must call {@link #drive}
+     */
     RuntimeDriver(StateMachineContext context, LocalRegistry registry, Submitter submitter, Runnable onChange) {
         this.context = context;
         this.self = context.group().self();
@@ -60,12 +64,16 @@ final class RuntimeDriver {
         this.reports = new RetriedEntry(context, onChange);
     }
 
-    /** Begins the task that the state asks for, if it is a new one. This member must be in the view. */
+    /**
+     * Begins the task that the state requires of this member, unless that task has already begun. This member must be
+     * in the view.
+     */
     void drive(FeatureState state) {
         if (!runtime.equals(registry.runtime())) {
             changeRuntime();
         }
-        // The runtime may have been detached from an earlier version of this bundle.
+        // Withdraw if the log lists a runtime that this member does not have. The runtime may have been detached while
+        // an earlier version of this bundle was running.
         if (runtime.isEmpty() && state.status(self).isPresent()) {
             withdraw();
         }
@@ -95,7 +103,7 @@ final class RuntimeDriver {
         }
     }
 
-    /** This member's withdrawal is in the log. */
+    /** Called when this member's withdrawal has been delivered from the log. */
     void withdrawn() {
         isWithdrawing = false;
     }
@@ -128,7 +136,7 @@ final class RuntimeDriver {
         Optional<Rollout> undecided = rollout.filter(each -> next.operation() != Task.Operation.COMMIT);
         FeatureSet all = undecided.map(Rollout::proposed).orElse(state.installed());
         held = all.features().stream().filter(each -> !isTrusted(each, state)).toList();
-        // A held feature is stored without its submitter, so that a restore does not sign it.
+        // Store a held feature without its submitter, so that a later restore recognizes it and does not sign it.
         FeatureSet stored = new FeatureSet(
                 all.revision(),
                 all.features().stream()
@@ -158,7 +166,10 @@ final class RuntimeDriver {
         return registry.trusts(feature, state.signatures(feature));
     }
 
-    /** Features may have been installed while this member was away, and could not refuse them. */
+    /**
+     * Returns a refusal if one of the features was submitted by a member that is not an operator. Such a feature may
+     * have been installed while this member was absent and unable to refuse it.
+     */
     private Optional<String> untrusted(List<FeatureDefinition> features) {
         return features.stream()
                 .filter(feature -> !context.isOperator(feature.submitter()))
@@ -193,7 +204,10 @@ final class RuntimeDriver {
         }
     }
 
-    /** A member is ready when the log says so. It then takes part in every later deployment. */
+    /**
+     * Returns the reason why this member is not ready, if any. A member becomes ready only when its successful report
+     * is in the log, and from then on it takes part in every deployment.
+     */
     Optional<String> whyNotReady(FeatureState state) {
         Optional<MemberStatus> status = state.status(self);
         if (status.isEmpty() || isWithdrawing) {
@@ -213,7 +227,10 @@ final class RuntimeDriver {
                         + " Deploy your own features again with 'consort feature update', and remove the others");
     }
 
-    /** Whether this member is not ready because its runtime has failed. A node without a runtime has not failed. */
+    /**
+     * Returns true if this member is not ready because its runtime has failed. A node without a runtime does not count
+     * as failed.
+     */
     boolean hasFailed(FeatureState state) {
         return state.status(self)
                 .filter(status -> !isWithdrawing)

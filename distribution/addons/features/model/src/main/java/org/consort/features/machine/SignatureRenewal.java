@@ -7,23 +7,27 @@ import org.consort.feature.FeatureDefinition;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Signs the installed features with each new secret of this node, while an old secret still proves them. The features
- * therefore outlast a change of the secret. Group's thread.
+ * Signs the installed features with each new secret of this node, as long as an old secret can still verify them. The
+ * features therefore stay trusted when the secret is rotated. Runs on the group's thread.
  */
 final class SignatureRenewal {
 
     private final Group group;
     private final RetriedEntry entry;
 
-    /** The last situation in which no signature was missing. */
+    /** The most recent combination of secrets and feature revision for which no signature was missing. */
     private Situation complete = new Situation(List.of(), -1);
 
-    /** @param keyring the signatures of a constant, which change with the secrets */
+    /**
+     * A combination of this node's secrets and the revision of the installed features.
+     *
+     * @param keyring the signatures of a constant message, which change whenever the secrets change
+     */
     private record Situation(List<String> keyring, long revision) {}
 
     SignatureRenewal(StateMachineContext context, Group group) {
         this.group = group;
-        // The next tick finds the missing signatures again.
+        // A failed entry needs no retry, because the next tick finds the missing signatures again.
         this.entry = new RetriedEntry(context, () -> {});
     }
 

@@ -12,13 +12,13 @@ import org.consort.spi.feature.FeatureCodec;
 
 /**
  * The {@linkplain org.consort.GroupSpi#sign signatures} of one version of a feature. They prove that a node with a
- * secret has submitted it. They cover its document, and the digests of its jars.
+ * secret has submitted that version. They cover its document and the digests of its jars.
  */
 record Signatures(List<String> values) {
 
     static final Signatures NONE = new Signatures(List.of());
 
-    /** Twice the size of a keyring. */
+    /** The maximum number of signatures per feature, which is twice the size of a keyring. */
     private static final int LIMIT = 32;
 
     private static final int VALUE_BYTES = 64;
@@ -30,7 +30,10 @@ record Signatures(List<String> values) {
         return new Signatures(group.spi().sign(out.toBytes()));
     }
 
-    /** The part of a feature that is signed. The log decides on the rest, after the submission. */
+    /**
+     * Returns the part of a feature that is signed. The condition and the submitter are omitted, because the state
+     * machine sets them after the submission.
+     */
     static FeatureDefinition subject(FeatureDefinition feature) {
         return feature.withWhere("").withSubmitter("");
     }
@@ -43,7 +46,7 @@ record Signatures(List<String> values) {
         return values.containsAll(other.values);
     }
 
-    /** Adds signatures, and drops the oldest beyond the limit. */
+    /** Returns a copy with the newer signatures added. If the limit is exceeded, the oldest signatures are dropped. */
     Signatures with(Signatures newer) {
         return new Signatures(Stream.concat(newer.values.stream(), values.stream())
                 .distinct()

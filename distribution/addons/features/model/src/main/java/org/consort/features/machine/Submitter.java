@@ -17,12 +17,15 @@ import org.consort.models.Responses;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Submits this member's proposals, sends their jars, and informs their callers. Group's thread, except for
- * {@link #submit}.
+ * Submits this member's proposals, sends their jars, and reports progress and results to their callers. Must be used on
+ * the group's thread, except for {@link #submit}.
  */
 final class Submitter {
 
-    /** How many chunks are submitted together. The rest of the submission queue is left to the application. */
+    /**
+     * The maximum number of chunks in flight. It is small, so that the rest of the submission queue stays available to
+     * the application.
+     */
     private static final int WINDOW_CHUNKS = 8;
 
     private final StateMachineContext context;
@@ -30,7 +33,7 @@ final class Submitter {
     private final Runnable onChange;
     private final PendingCallers<Caller> callers = new PendingCallers<>();
 
-    /** The caller of the deployment in progress, if it is at this member. */
+    /** The caller that submitted the deployment in progress, if it was submitted at this member. */
     private Optional<Caller> caller = Optional.empty();
 
     private Receipt receipt = Receipt.NONE;
@@ -43,7 +46,11 @@ final class Submitter {
             Consumer<Deployment> progress,
             CompletableFuture<Outcome<Deployment>> result) {}
 
-    /** @param onChange calls {@link #transfer} */
+    /**
+     * Creates a submitter with no pending proposals.
+     *
+     * @param onChange must call {@link #transfer}
+     */
     Submitter(StateMachineContext context, Group group, Runnable onChange) {
         this.group = group;
         this.context = context;
@@ -51,7 +58,7 @@ final class Submitter {
     }
 
     /**
-     * Signs and submits a proposal. Any thread.
+     * Signs and submits a proposal. May be called from any thread.
      *
      * @param jars the jars of the proposal, by SHA-256
      */
@@ -69,13 +76,13 @@ final class Submitter {
         return result;
     }
 
-    /** A proposal of this member has begun a deployment. */
+    /** Called when a proposal of this member has been accepted and has begun a deployment. */
     void accepted(long token, Receipt at) {
         caller = callers.take(token);
         receipt = at;
     }
 
-    /** Sends the next chunks that this member's deployment lacks. */
+    /** Sends the next missing chunks, if this member submitted the deployment in progress. */
     void transfer(FeatureState state) {
         Optional<Rollout> rollout = state.rollout().filter(each -> each.phase() == Deployment.Phase.TRANSFERRING);
         if (caller.isEmpty() || rollout.isEmpty() || chunksInFlight > 0 || waitsForTick) {
@@ -118,7 +125,10 @@ final class Submitter {
         complete(new Outcome.Done<>(receipt, deployment));
     }
 
-    /** Callers whose proposals are not in the log yet get the outcome of their submissions from the host. */
+    /**
+     * Completes the caller of the deployment in progress with an unknown outcome. Callers whose proposals are not in
+     * the log yet receive the outcome of their submissions from the host instead.
+     */
     void stop() {
         complete(new Outcome.Unknown<>("this node left the group, or its bundle consort-features was updated, during"
                 + " deployment " + receipt.index() + ": the history of the features shows how it ended"));

@@ -8,7 +8,10 @@ package org.consort.features.machine;
  */
 record Task(Operation operation, long round, long revision) {
 
-    /** The round of a member that catches up by itself. No entry has this index. */
+    /**
+     * The round of a task that a member executes outside any deployment, to catch up with the group's features. No log
+     * entry has this index.
+     */
     static final long NO_ROUND = 0;
 
     /** The methods of {@link org.consort.spi.feature.FeatureRuntime}. */

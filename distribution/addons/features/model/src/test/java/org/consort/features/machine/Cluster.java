@@ -36,7 +36,8 @@ import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
 
 /**
- * Members {@code m0}, {@code m1}, ... with runtimes that record their calls, and that fail or hang when a test says so.
+ * A test cluster with the members {@code m0}, {@code m1}, ... Their runtimes record all calls, and fail or hang when a
+ * test configures them to.
  */
 final class Cluster extends ModelCluster<Cluster.Node> {
 
@@ -58,7 +59,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         start();
     }
 
-    /** Creates members that are ready. */
+    /** Returns a cluster whose members all have a runtime and are ready. */
     static Cluster ready(int size) {
         Cluster cluster = new Cluster(size);
         cluster.nodes.forEach(Node::attach);
@@ -67,7 +68,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return cluster;
     }
 
-    /** A feature with one bundle, whose content depends only on the version and the size. */
+    /** Returns a feature with one bundle, whose content depends only on the version and the size. */
     static FeatureArchive feature(String name, int version, int jarBytes) {
         byte[] jar = new byte[jarBytes];
         new Random(version).nextBytes(jar);
@@ -85,7 +86,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return nodes.get(index);
     }
 
-    /** Submits a change at the oldest member, and runs until only timers and hanging calls are left. */
+    /** Submits a change at the oldest member, and runs the cluster until only timers and hanging calls are left. */
     CompletableFuture<Deployment> submit(FeatureChange change) {
         CompletableFuture<Deployment> result = node(0).features().submit(change);
         settle();
@@ -93,12 +94,12 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         return result;
     }
 
-    /** The calls of one kind. */
+    /** Returns the recorded calls of one kind, such as {@code start}. */
     List<String> calls(String kind) {
         return calls.stream().filter(call -> call.contains(" " + kind + " ")).toList();
     }
 
-    /** What each member runs. */
+    /** Returns the features that each member runs. */
     List<String> running() {
         return nodes.stream().map(node -> node.running).toList();
     }

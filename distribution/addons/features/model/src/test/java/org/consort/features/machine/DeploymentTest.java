@@ -429,7 +429,7 @@ class DeploymentTest {
         assertTrue(joiner.features().whyNotReady().orElseThrow().contains("security level none"));
     }
 
-    /** Leaves an unsigned feature in the group's state, as a stranger can at level none. */
+    /** Leaves an unsigned feature in the group's state, as an attacker could at security level none. */
     private void installWithoutSecret(FeatureArchive feature) {
         List<String> secrets = cluster.secrets;
         cluster.secrets = List.of();

@@ -21,7 +21,10 @@ class FeaturesContractTest extends AbstractionContract {
         return new FeaturesFactory();
     }
 
-    /** The ids and rounds are guesses, so most entries come too early or too late. */
+    /**
+     * Returns a random entry. Its deployment ID or round is a random guess, so most entries arrive too early or too
+     * late.
+     */
     @Override
     protected ByteBuffer payload(SeededRandom random) {
         long index = random.below(INDEXES);

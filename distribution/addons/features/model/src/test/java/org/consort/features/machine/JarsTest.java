@@ -15,7 +15,10 @@ import org.junit.jupiter.api.Test;
 
 class JarsTest {
 
-    /** Any member can propose this, and all members count the chunks on the group's thread. */
+    /**
+     * Any member can propose such a set of features, and all members then count its missing chunks on the group's
+     * thread, so counting must be fast.
+     */
     @Test
     @Tag("full")
     void a_jar_that_is_listed_many_times_is_examined_once() {

@@ -31,33 +31,35 @@ import org.consort.features.simulation.FeaturesRuntime.Operation;
 import org.consort.spi.feature.StoredFeatures;
 
 /**
- * Checks the features model from outside: through its public API, and the calls that its runtimes get. It replays the
- * committed requests itself. {@link FeaturesDeployment} checks each deployment.
+ * Checks the features model as a black box, through its public API and the calls that its runtimes receive. It computes
+ * the expected state by replaying the committed requests itself. {@link FeaturesDeployment} checks each deployment.
  *
  * <p>An acknowledged commit must survive when the group is bootstrapped again, with two exceptions:
  *
  * <ol>
- *   <li>At the bootstrapping, a disk with the highest revision lacks it. Disks are all that is left, and revisions are
- *       all that orders them. Either every disk that stored the commit is lost, or none did and the result said so, or
- *       the second case has replaced it.
- *   <li>An operator's change starts before the commit is restored. The new group can't know what is on a disk that has
- *       not been read, and to wait for every disk would block it forever if one is gone. The change is based on the
- *       features without the commit, and one of the two must be given up.
+ *   <li>When the group is bootstrapped, a disk with the highest revision lacks the commit. Only the disks are left at
+ *       that point, and only their revisions can order them. This happens if every disk that stored the commit is lost,
+ *       if no disk stored it and the deployment's result reported that, or if the commit was replaced under the second
+ *       exception.
+ *   <li>An operator's change starts before the commit is restored. The new group cannot take into account a disk that
+ *       has not been read, and waiting for every disk would block the group forever if one disk is lost. The change is
+ *       based on the features without the commit, so either the change or the commit must be discarded.
  * </ol>
  *
- * <p>A group in memory continues from an older copy if all members of its newest view die. That rewinds the log, and
- * every model loses what those members had decided. The simulator checks that this was allowed. From then on, only
- * termination is checked here.
+ * <p>An in-memory group continues from an older copy of its state if all members of its newest view die. That rewinds
+ * the log, and every model loses what those members had decided. The simulator checks that the rewind was allowed.
+ * After a rewind, this class checks only termination.
  */
 final class FeaturesChecker {
 
-    /** The log of a group, from one bootstrapping on. */
+    /** The log of a group, from one bootstrap until the next. */
     static final class Timeline {
-        /** Whether members were asked to start an operator's change. */
+        /** True once the members have been asked to start a change that an operator submitted. */
         boolean hasChanged;
         /**
-         * A restore is allowed until a change starts that was submitted after the group was last bootstrapped or
-         * forced. Both are log indexes.
+         * The log index of the first change that started after the group was last bootstrapped or forced;
+         * {@code lastRestart} is the log index of that bootstrap or force. A restore is allowed only until such a
+         * change starts.
          */
         private long lastChange;
 
@@ -70,7 +72,7 @@ final class FeaturesChecker {
         private FeatureSet replayed = FeatureSet.EMPTY;
     }
 
-    /** How often things have happened, so that a test can tell that it has tested something. */
+    /** How often each kind of event has occurred, so that a test can verify that the run has exercised something. */
     final Map<String, Integer> counts = new TreeMap<>();
 
     private final Map<String, StoredFeatures> disks;
@@ -147,7 +149,7 @@ final class FeaturesChecker {
         checkReadiness(at);
     }
 
-    /** The deployment that is in progress at a replica. */
+    /** Returns the deployment that is in progress at a replica. */
     Optional<FeaturesDeployment> current(FeaturesReplica at) {
         observe(at);
         return at.features
@@ -271,7 +273,9 @@ final class FeaturesChecker {
                 each -> each.called(at.self, call, at.features.current().orElseThrow()));
     }
 
-    /** Computes a digest only once, because that would take most of a run's time. */
+    /**
+     * Checks a jar's digest. Each jar is hashed only once, because hashing would otherwise take most of a run's time.
+     */
     void checkDigest(BundleArtifact bundle, byte[] jar) {
         if (!Arrays.equals(jar, verifiedJars.get(bundle.sha256()))) {
             FeatureArchive digested =
@@ -281,7 +285,10 @@ final class FeaturesChecker {
         }
     }
 
-    /** A disk returns to a lower revision only in the second exception above. */
+    /**
+     * Checks a write to a node's disk. The disk may go back to a lower revision only under the second exception in the
+     * class comment.
+     */
     void stores(FeaturesNode node, Call call) {
         FeatureSet stored = node.disk().features();
         require(
@@ -295,8 +302,8 @@ final class FeaturesChecker {
     }
 
     /**
-     * A member that becomes ready has carried out all decisions. It stays ready during a deployment, and must catch up
-     * by its end.
+     * Checks that a member that becomes ready has applied all decisions. A member stays ready during a deployment, and
+     * must have caught up when the deployment ends.
      */
     void checkReadiness(FeaturesReplica at) {
         FeaturesNode node = at.node();

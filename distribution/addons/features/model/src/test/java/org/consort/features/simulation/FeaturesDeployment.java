@@ -20,12 +20,12 @@ import org.consort.feature.MemberStatus;
 import org.consort.features.simulation.FeaturesRuntime.Call;
 import org.consort.features.simulation.FeaturesRuntime.Operation;
 
-/** Checks one deployment: what the log says about it, against what the runtimes really did. */
+/** Checks one deployment, by comparing its state in the log with what the runtimes really did. */
 final class FeaturesDeployment {
 
     final FeatureSet before;
 
-    /** The features if it commits, computed from the request. Empty for a restore. */
+    /** The expected features if the deployment commits, computed from the request. Empty for a restore. */
     final Optional<FeatureSet> after;
 
     int refusedChunks;
@@ -63,14 +63,20 @@ final class FeaturesDeployment {
         return latest;
     }
 
-    /** A chunk is sent again only after one was refused, because the chunks behind a gap are ignored. */
+    /**
+     * Checks a chunk that was sent. A chunk may be resent only after some chunk was refused, because the chunks that
+     * follow such a gap are ignored.
+     */
     void sent(long chunk) {
         String bundle = FeaturesRequest.bundleOf(chunk);
         require(before.bundles().stream().noneMatch(each -> each.id().equals(bundle)), "JarsOnce: had " + bundle);
         require(chunks.merge(chunk, 1, Integer::sum) <= 1 + refusedChunks, "JarsOnce: repeats a part of " + bundle);
     }
 
-    /** The first member has applied an entry. Returns true if that entry commits the deployment. */
+    /**
+     * Checks the deployment's new state when the first member has applied an entry. Returns true if that entry commits
+     * the deployment.
+     */
     boolean advanced(Deployment next, FeaturesReplica at) {
         latest = next;
         if (voters.isEmpty() && next.phase() == Phase.INSTALLING) {
@@ -92,8 +98,8 @@ final class FeaturesDeployment {
     }
 
     /**
-     * A member that left before it was asked to start has no vote: it never ran the version, and its report may be
-     * lost.
+     * Returns the voters that have not left. A member that left before it was asked to start has no vote, because it
+     * never ran the version and its report may be lost.
      */
     private Stream<Member> remaining() {
         return voters.stream().filter(each -> step(each) != Step.LEFT);
@@ -119,7 +125,8 @@ final class FeaturesDeployment {
     void called(MemberId member, Call call, Deployment seen) {
         if (call.operation == Operation.START) {
             require(!latest.dryRun(), "Outcome: a dry run starts bundles");
-            // A member that lags behind may start a version that the others have given up.
+            // Check only before the decision, because a lagging member may start a version that the other members have
+            // already rolled back.
             if (decision.isEmpty()) {
                 checkPrepared();
             }
@@ -144,8 +151,9 @@ final class FeaturesDeployment {
     }
 
     /**
-     * Whether a member returns to the previous version, and the group waits for it. It can't wait for one that has left
-     * or does not answer, or the deployment would never end. The result shows this as a new problem.
+     * Returns true if the member is rolling back to the previous version and the group waits for it. The group cannot
+     * wait for a member that has left or does not answer, or the deployment would never end. Such a member is
+     * recognized by a new problem in its result.
      */
     private boolean returns(MemberId member) {
         MemberResult result = result(latest, member.name());
@@ -154,7 +162,7 @@ final class FeaturesDeployment {
                 && result.equals(result(decision.orElseThrow(), member.name()));
     }
 
-    /** Checks the result that the submitter gets. */
+    /** Checks the result that the submitter receives. */
     void checkResult(Deployment told) {
         require(told.dryRun() || told.equals(latest), "Outcome: the submitter was told " + told);
         require(told.phase().compareTo(Phase.COMMITTED) >= 0, "Outcome: not final");
@@ -182,7 +190,10 @@ final class FeaturesDeployment {
         return result(latest, member.name()).step();
     }
 
-    /** A node that rejoins during the deployment appears twice. The first is the one that voted. */
+    /**
+     * Returns a member's result in a deployment. A node that rejoins during the deployment is listed twice, and the
+     * first entry is the incarnation that voted.
+     */
     private static MemberResult result(Deployment deployment, String member) {
         return deployment.members().stream()
                 .filter(each -> each.member().equals(member))

@@ -1,19 +1,22 @@
 package org.consort.features.simulation;
 
-/** Bugs that are planted around the features model. Each names the property that must catch it. */
+/**
+ * Bugs that are deliberately injected around the features model to test the checker. Each bug names the property whose
+ * check must detect it.
+ */
 enum FeaturesFlaw {
     NONE(""),
     /** The runtime runs features that do not select its member. */
     IGNORES_WHERE("Readiness"),
-    /** The runtime reports that bundles resolve when they don't. */
+    /** The runtime reports that bundles resolve when they do not. */
     HIDES_FAILED_PREPARE("AllOrNone"),
     /** The runtime reports that an unhealthy version is healthy. */
     HIDES_FAILED_START("AllOrNone"),
     /** The runtime does not find the features on its disk. */
     FORGETS_STORED_FEATURES("Durability"),
-    /** The runtime answers a commit before it has carried it out. */
+    /** The runtime reports a commit as complete before it has executed it. */
     COMMITS_LATE("Readiness"),
-    /** The runtime answers a start before it has carried it out. */
+    /** The runtime reports a start as complete before it has executed it. */
     STARTS_LATE("Rolling"),
     /** The runtime reports few primaries when it has many. */
     MISCOUNTS_PRIMARIES("Rolling"),

@@ -12,8 +12,8 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * A process with a runtime and a client. The client submits changes occasionally, and sometimes detaches the runtime
- * for a while.
+ * A simulated process with a feature runtime and a client. The client submits changes occasionally, and sometimes
+ * detaches the runtime for a while.
  */
 final class FeaturesNode {
 
@@ -47,7 +47,7 @@ final class FeaturesNode {
         return run.disks.getOrDefault(name(), FeaturesRuntime.EMPTY_DISK);
     }
 
-    /** The state machine that was last called. */
+    /** Returns this node's current state machine, which is the one that most recently received a view. */
     FeaturesReplica replica() {
         return replica.orElseThrow();
     }
@@ -67,7 +67,10 @@ final class FeaturesNode {
         }
     }
 
-    /** Detaches the runtime with this probability. It comes back at once, later, or only when the group is at rest. */
+    /**
+     * Detaches the runtime with the given probability. The runtime is attached again almost immediately, later, or only
+     * when the group has become quiescent.
+     */
     void mayDetach(double probability) {
         if (!isAttached() || !run.strikes(random, probability)) {
             return;
@@ -94,13 +97,17 @@ final class FeaturesNode {
         if (isFree && (run.isImpatient || !mayLoseFeatures)) {
             FeatureChange change = FeaturesRequest.draw(random, features.installed(), run.nextVersion(), run.hasFaults);
             submit(change);
-            // No other member could check this version.
+            // If the version selects only this member, often detach the runtime, because no other member could then
+            // check the version.
             mayDetach(change.where().equals(Optional.of("name=" + name())) ? 0.5 : 0);
         }
         process.after(random.between(0, 150), this::act);
     }
 
-    /** A client has one request for each feature, so that a removal in the log can be traced to its request. */
+    /**
+     * Submits a change, unless this client already has a pending request for the same feature. With at most one request
+     * per feature, a removal in the log can be matched to its request.
+     */
     Optional<FeaturesRequest> submit(FeatureChange change) {
         if (pending.stream().anyMatch(each -> each.change.name().equals(change.name()))) {
             return Optional.empty();

@@ -26,14 +26,14 @@ import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * Wraps the model's state machine. It shows each state to the checker, speeds up the timers, and rejects some
+ * Wraps the model's state machine. It passes each new state to the checker, speeds up the timers, and rejects some
  * submissions as busy.
  */
 final class FeaturesReplica implements StateMachine {
 
     /**
-     * The virtual time that the model takes for a second. The simulator's failure detector is faster than a real one by
-     * as much.
+     * The simulated time that corresponds to one second of the model's timers. The simulator's failure detector is
+     * faster than a real one by the same factor.
      */
     static final long SECOND_MILLIS = 40;
 
@@ -50,7 +50,7 @@ final class FeaturesReplica implements StateMachine {
     private final StateMachine machine;
     private final SeededRandom random;
 
-    /** The member that bootstrapped the group. It identifies the log, and travels with the snapshots. */
+    /** The member that bootstrapped the group. It identifies the log, and is included in the snapshots. */
     private String bootstrapNode = "";
 
     /** The time at which the timeline of the last view began. */
@@ -131,7 +131,7 @@ final class FeaturesReplica implements StateMachine {
 
     @Override
     public void viewChanged(View next) {
-        // The first view may be older than the snapshot, so the state does not belong to its index.
+        // The first view may be older than the snapshot, so the state does not correspond to that view's index.
         index = view.isEmpty() ? -1 : next.index();
         view = next.members();
         timelineMillis = Timelines.startMillis(next.timeline());
@@ -174,7 +174,8 @@ final class FeaturesReplica implements StateMachine {
     @Override
     public void stop() {
         machine.stop();
-        // This may be an update of the model, and then no state machine sees the runtime go.
+        // Sometimes detach the runtime now. The stop may be part of an update of the model, in which case no state
+        // machine observes the detachment.
         FeaturesNode node = node();
         node.process.after(0, () -> node.mayDetach(0.3));
     }

@@ -13,12 +13,12 @@ import org.consort.feature.FeatureSet;
 import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.SeededRandom;
 
-/** A change that a client has submitted, and what has become of it. */
+/** A change that a client has submitted, and its outcome. */
 final class FeaturesRequest {
 
     /**
-     * What is wrong with a version. Its document names the defect, followed by the only node that has it, if there is
-     * one.
+     * A defect of a feature's version. The version's document contains the name of the defect, optionally followed by
+     * the name of the only node that the defect affects.
      */
     enum Defect {
         NONE,
@@ -37,8 +37,9 @@ final class FeaturesRequest {
     private static final int SHARED_JARS = 4;
 
     /**
-     * Each word of a jar has its position, the jar's number and this mark. So a chunk is recognized without decoding
-     * its entry. The mark comes last, where other entries have the high bytes of a number, or text.
+     * The mark that identifies a word of a test jar. Each word contains its position, the jar's number and this mark,
+     * so a chunk can be recognized without decoding its entry. The mark is in the last bytes, where other entries have
+     * the high bytes of a number, or text.
      */
     private static final long MARK = 0x7A5CL;
 
@@ -52,7 +53,9 @@ final class FeaturesRequest {
         this.change = change;
     }
 
-    /** Draws a change that usually suits the installed features. The version must be unique in the run. */
+    /**
+     * Returns a random change that is usually valid for the installed features. The version must be unique in the run.
+     */
     static FeatureChange draw(SeededRandom random, FeatureSet installed, int version, boolean defects) {
         String name = random.pick(NAMES);
         boolean exists = installed.get(name).isPresent() ^ random.chance(0.05);
@@ -86,8 +89,8 @@ final class FeaturesRequest {
     }
 
     /**
-     * Most jars are small. Some fill exactly one chunk, some need two, and a few need more than the submitter sends at
-     * once.
+     * Returns the content of the jar with this number. Most jars are small. Some fill exactly one chunk, some need two,
+     * and a few need more chunks than the submitter sends at once.
      */
     private static byte[] jar(int number) {
         int words = number % 61 == 9 ? 75_000 : number % 13 == 1 ? 9_000 : number % 29 == 6 ? 8_192 : 1 + number % 50;
@@ -98,13 +101,13 @@ final class FeaturesRequest {
         return jar.array();
     }
 
-    /** Identifies the chunk that an entry ends with, if any. */
+    /** If the entry ends with a chunk of a jar, returns a number that identifies the chunk. */
     static OptionalLong chunkIn(ByteBuffer entry) {
         long last = entry.remaining() < Long.BYTES ? 0 : entry.duplicate().getLong(entry.limit() - Long.BYTES);
         return (last & 0xFFFF) == MARK ? OptionalLong.of(last) : OptionalLong.empty();
     }
 
-    /** The ID of the bundle that a chunk belongs to. */
+    /** Returns the ID of the bundle that a chunk belongs to. */
     static String bundleOf(long chunk) {
         return "test:jar" + (chunk >> 16 & 0xFFFFFF) + ":1";
     }

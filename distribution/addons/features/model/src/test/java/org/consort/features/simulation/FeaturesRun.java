@@ -20,8 +20,9 @@ import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * One run of the features model: its nodes and their disks. After the faults, the group must come to rest three times:
- * as it is, with all runtimes attached, and after one more installation.
+ * One simulation run of the features model, with its nodes and their disks. After the faults have ended, the group must
+ * become quiescent three times: first without intervention, then with all runtimes attached, and finally after one more
+ * installation.
  */
 final class FeaturesRun implements ModelFactory, Application {
 
@@ -32,9 +33,7 @@ final class FeaturesRun implements ModelFactory, Application {
     final FeaturesFlaw flaw;
     final boolean hasFaults;
 
-    /**
-     * Whether clients submit changes to a group that was bootstrapped again, before all nodes have read their disks.
-     */
+    /** True if clients submit changes to a newly bootstrapped group before all nodes have read their disks. */
     final boolean isImpatient;
 
     final double busyShare;
@@ -68,7 +67,7 @@ final class FeaturesRun implements ModelFactory, Application {
         return isHealed;
     }
 
-    /** Whether a fault with this probability happens now. */
+    /** Randomly decides whether a fault with the given probability occurs now. */
     boolean strikes(SeededRandom source, double probability) {
         return hasFaults && !isHealed && source.chance(probability);
     }
@@ -167,14 +166,14 @@ final class FeaturesRun implements ModelFactory, Application {
     }
 
     /**
-     * Whether the group itself has not come back. The simulator's {@code LivenessCheck} decides whether that is
+     * Returns true if the group itself has not recovered. The simulator's {@code LivenessCheck} decides whether that is
      * allowed.
      */
     boolean isBlocked() {
         return !nodes.values().stream().allMatch(FeaturesRun::isInGroup);
     }
 
-    /** The first violation, with the name of the property. */
+    /** Returns the first violation, prefixed with the name of the violated property. */
     Optional<String> violation() {
         return checker.violation().or(() -> unrest.filter(why -> !isBlocked()).map(why -> "Termination: " + why));
     }

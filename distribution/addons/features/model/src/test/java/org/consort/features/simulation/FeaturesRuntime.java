@@ -21,13 +21,14 @@ import org.consort.spi.feature.StoredFeatures;
 import org.consort.testkit.sim.SeededRandom;
 
 /**
- * The OSGi framework of a simulated process. It executes calls one at a time, takes its time, and fails occasionally.
+ * The OSGi framework of a simulated process. It executes calls one at a time, with random delays, and fails
+ * occasionally.
  */
 final class FeaturesRuntime implements FeatureRuntime {
 
     static final StoredFeatures EMPTY_DISK = new StoredFeatures(FeatureSet.EMPTY, Map.of(), Instant.EPOCH);
 
-    /** Longer than the group waits for any round. */
+    /** The duration of a stuck call, which is longer than the timeout of any round. */
     private static final long STUCK_MILLIS = 80 * FeaturesReplica.SECOND_MILLIS;
 
     enum Operation {
@@ -36,7 +37,7 @@ final class FeaturesRuntime implements FeatureRuntime {
         COMMIT
     }
 
-    /** A call, and what really came of it. With a planted flaw, the model is told something else. */
+    /** A call to the runtime and its real outcome. With an injected flaw, the model may receive a different outcome. */
     static final class Call {
         final Operation operation;
         final FeatureTask task;
@@ -104,7 +105,8 @@ final class FeaturesRuntime implements FeatureRuntime {
     }
 
     private CompletableFuture<Integer> call(Operation operation, FeatureTask task) {
-        // A repeated call must count the same primaries.
+        // Derive the number from the revision and the node, so that a repeated call reports the same number of
+        // primaries.
         int primaries =
                 new SeededRandom(task.all().revision() * 31 + node.name().hashCode()).below(3);
         Call call = new Call(operation, task, primaries);
@@ -143,7 +145,8 @@ final class FeaturesRuntime implements FeatureRuntime {
                     call.task.timeout().toSeconds() * FeaturesReplica.SECOND_MILLIS,
                     () -> end(call, Optional.of("an activator blocks")));
         } else if (call.operation != Operation.COMMIT && run.strikes(random, 0.002)) {
-            // It never answers. This and the next case break the contract, but the group must not depend on one member.
+            // The runtime never answers this call. This case and the next one violate the runtime's contract, but the
+            // group must not depend on any single member.
             endAfter(1, () -> call.hasEnded = true);
         } else if (run.strikes(random, 0.001)) {
             endAfter(STUCK_MILLIS, () -> execute(call));
@@ -195,8 +198,8 @@ final class FeaturesRuntime implements FeatureRuntime {
     }
 
     /**
-     * Only the newest version shows its defect. Otherwise one that was committed while this node was away would stop
-     * all deployments.
+     * Returns true if the call's features have the given defect at this node. A version that was already committed
+     * shows no defect. Otherwise a version that was committed while this node was absent would block all deployments.
      */
     private boolean has(Defect defect, Call call) {
         return call.task.selected().stream()

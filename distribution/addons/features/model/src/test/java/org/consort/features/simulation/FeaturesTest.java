@@ -29,9 +29,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Features are installed, updated and removed, while runtimes fail, members crash, pause and are cut off, and all nodes
- * restart. The seed selects the ring, the quorum protocol, or the quorum protocol with logs on disk. Planted flaws are
- * caught.
+ * Simulates the installation, update and removal of features while runtimes fail, members crash, pause and are
+ * partitioned, and all nodes restart. The seed selects the ring, the quorum protocol, or the quorum protocol with logs
+ * on disk. Also verifies that the checker detects deliberately injected flaws.
  */
 @Tag("full")
 class FeaturesTest {
@@ -148,8 +148,8 @@ class FeaturesTest {
     }
 
     /**
-     * All nodes stop. The first seed, which is the likely bootstrap node, may have missed the last deployments, or lose
-     * its disk.
+     * Returns the faults that restart all nodes. The first seed, which is the likely bootstrap node, may be killed
+     * earlier, so that it misses the last deployments, and may lose its disk.
      */
     private static List<Schedule.Timed> restart(SeededRandom random, long at, boolean isDurable) {
         Schedule.Timed all = Schedule.at(at, new Fault.KillAll(random.chance(0.5), 400));

@@ -19,35 +19,39 @@ import java.util.stream.StreamSupport;
 import org.consort.internal.Daemons;
 
 /**
- * Packs and unpacks the directories of jobs with the system's {@code tar}. It keeps permissions, times and links,
- * follows no link, and writes nothing outside its directory. The methods block.
+ * Packs and unpacks the directories of jobs with the system's {@code tar}. It preserves permissions, times and links,
+ * never follows a link, and writes nothing outside the target directory. The methods block.
  */
 public final class Tar {
 
-    /** Where a job sees its own directory. */
+    /** The path at which a running job sees its own directory. */
     public static final Path JOB_DIRECTORY = Path.of("/job");
 
-    /** A header, the padding, and room for a long name. */
+    /** The estimated overhead of one entry in an archive: its header, its padding, and room for a long name. */
     private static final int ENTRY_BYTES = 2048;
 
     private static final int TRAILER_BYTES = 10_240;
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int MAX_MESSAGE_BYTES = 600;
 
-    /** The bits of a file's mode that character and block devices have, but not pipes or sockets. */
+    /** The bit in a file's mode that is set for character and block devices, but not for pipes or sockets. */
     private static final int DEVICE = 0x2000;
 
     private Tar() {}
 
     /**
-     * What a directory contains.
+     * The result of inspecting a directory.
      *
-     * @param bytes about the size of its archive, and rather more
-     * @param foreign the devices, and the links that lead out of it. They would mean something else on another machine
+     * @param bytes an estimate of the size of the directory's archive, which errs on the high side
+     * @param foreign the device files, and the links that point outside the directory. They would refer to something
+     *     else on another machine
      */
     public record Contents(long bytes, List<Path> foreign) {
 
-        /** Returns the size, or throws an exception that names a foreign file. */
+        /**
+         * Returns the estimated size. Throws an exception with the file's name if the directory contains a device or a
+         * link that points outside it.
+         */
         public long checkedBytes() throws IOException {
             if (!foreign.isEmpty()) {
                 throw new IOException(
@@ -58,7 +62,7 @@ public final class Tar {
         }
     }
 
-    /** Looks at a file, or at all files in a directory. The paths of the result are relative to it. */
+    /** Inspects a file, or all files in a directory. The paths in the result are relative to {@code root}. */
     public static Contents inspect(Path root) throws IOException {
         long[] bytes = {TRAILER_BYTES};
         List<Path> foreign = new ArrayList<>();
@@ -85,7 +89,8 @@ public final class Tar {
     }
 
     /**
-     * A {@code ..} after a name depends on whether that name is a link itself, so only the file system can resolve it.
+     * Returns true if a symbolic link points outside the root. If the target has a {@code ..} after a name, the file
+     * system must resolve it, because the result depends on whether that name is itself a link.
      */
     private static boolean leaves(Path root, Path link, Path target) throws IOException {
         boolean goesBack = StreamSupport.stream(target.spliterator(), false)
@@ -106,8 +111,8 @@ public final class Tar {
     }
 
     /**
-     * Returns an archive with a file, or with the contents of a directory. The stream ends only if the archive is
-     * complete; otherwise it throws.
+     * Returns a tar archive of a file, or of the contents of a directory. If the archive is incomplete, the stream
+     * throws an exception instead of reporting its end.
      */
     public static InputStream pack(Path source) throws IOException {
         return output(
@@ -116,7 +121,10 @@ public final class Tar {
                         : Run.start(source.resolveSibling("."), "-cf", "-", "./" + source.getFileName()));
     }
 
-    /** Like {@link #pack}, with the same bytes for as long as the directory does not change. This needs GNU tar. */
+    /**
+     * Like {@link #pack}, but produces the same bytes each time, as long as the directory does not change. Requires GNU
+     * tar.
+     */
     public static InputStream packReproducibly(Path directory) throws IOException {
         return output(Run.start(directory, "--format=gnu", "--sort=name", "--numeric-owner", "-cf", "-", "."));
     }
@@ -148,8 +156,8 @@ public final class Tar {
     }
 
     /**
-     * Returns a stream that unpacks an archive into an existing directory. Its {@code close} waits for that, and throws
-     * if it has failed.
+     * Returns a stream that unpacks the archive written to it into an existing directory. Its {@code close} waits until
+     * the unpacking has finished, and throws if it has failed.
      */
     public static OutputStream unpack(Path directory) throws IOException {
         Run tar = Run.start(directory, "-xf", "-", "--no-same-owner", "--no-same-permissions");
@@ -159,8 +167,8 @@ public final class Tar {
                 try {
                     out.write(bytes, offset, length);
                 } catch (IOException hasExited) {
-                    // It needs no more padding, or has failed. The writer continues, because it may find that the
-                    // archive is damaged.
+                    // tar has exited, because it needs no more padding or has failed. Let the writer continue, because
+                    // it may still detect that the archive is damaged.
                 }
             }
 
@@ -169,7 +177,7 @@ public final class Tar {
                 try {
                     out.close();
                 } catch (IOException hasExited) {
-                    // Its exit code says why.
+                    // tar has already exited. Its exit code, which is checked below, gives the reason.
                 }
                 tar.await();
             }
@@ -193,7 +201,7 @@ public final class Tar {
             ProcessBuilder builder = new ProcessBuilder("tar").directory(directory.toFile());
             builder.command().addAll(List.of(arguments));
             builder.environment().remove("TAR_OPTIONS");
-            // Otherwise, macOS adds a file with attributes for each file.
+            // Without this variable, tar on macOS adds an extra file with the attributes of each file.
             builder.environment().put("COPYFILE_DISABLE", "1");
             Process process = builder.start();
             StringBuilder errors = new StringBuilder();
@@ -205,7 +213,7 @@ public final class Tar {
                 errors.append(new String(in.readNBytes(MAX_MESSAGE_BYTES), StandardCharsets.UTF_8));
                 in.transferTo(OutputStream.nullOutputStream());
             } catch (IOException wasKilled) {
-                // Its exit code says so.
+                // tar was killed, which its exit code will report.
             }
         }
 

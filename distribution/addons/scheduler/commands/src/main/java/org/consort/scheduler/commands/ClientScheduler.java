@@ -14,18 +14,22 @@ import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.Scheduler;
 
 /**
- * The scheduler as one client may use it. Throws a {@link Problem} if the client may not. Handlers have no other way to
- * the scheduler.
+ * Wraps the scheduler with the permission checks for one client, and throws a {@link Problem} if the client lacks
+ * permission. Request handlers have no other access to the scheduler.
  */
 final class ClientScheduler implements Scheduler {
 
-    /** Why jobs, and everything that they consist of, require a token. */
+    /** The explanation, used in error messages, of why requests for jobs and their contents require a token. */
     private static final String COMMANDS = "jobs run commands as the container's user";
 
     private final ApiRequest request;
     private final Scheduler scheduler;
 
-    /** @param schedulers of this node, by the names of their groups */
+    /**
+     * Checks that the client may see jobs, and finds the scheduler of the request's group.
+     *
+     * @param schedulers this node's schedulers, by the names of their groups
+     */
     ClientScheduler(ApiRequest request, Map<String, Scheduler> schedulers) {
         if (!request.caller().isOwn()) {
             request.requireToken(COMMANDS + ", and these and their output can contain secrets");
@@ -56,7 +60,10 @@ final class ClientScheduler implements Scheduler {
         return scheduler.submit(spec, input);
     }
 
-    /** Also tells a client whether it may submit, before it uploads anything. */
+    /**
+     * Requires the same permission as a submission, so that a client can find out whether it may submit before it
+     * uploads anything.
+     */
     @Override
     public long inputLimitBytes() {
         request.requireToken(COMMANDS);
@@ -69,7 +76,10 @@ final class ClientScheduler implements Scheduler {
         return scheduler.fetch(id, sha256, out);
     }
 
-    /** Jobs run as the container's user too, so that is not enough to read files. */
+    /**
+     * Checks that the client may download a job's files. This always requires a token. Running as the container's user
+     * is not enough, because jobs run as that user too.
+     */
     void checkFetch() {
         request.requireToken("the files of a job can contain secrets");
     }

@@ -42,7 +42,10 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Jobs of the group's scheduler: commands that run at its members. */
+/**
+ * Handles the commands and HTTP requests for the jobs of a group's scheduler. A job is a command that runs at the
+ * group's members.
+ */
 final class JobHandlers {
 
     private static final Logger LOG = LoggerFactory.getLogger(JobHandlers.class);
@@ -52,14 +55,21 @@ final class JobHandlers {
     private static final int MAX_SPEC_BYTES = 256 << 10;
     private static final Duration HEARTBEAT = Duration.ofSeconds(10);
 
-    /** Each transfer keeps a thread of the server for as long as it takes. */
+    /**
+     * Limits the number of concurrent uploads and downloads, because each one occupies a server thread for its whole
+     * duration.
+     */
     private static final Semaphore TRANSFERS = new Semaphore(8);
 
     private static final int LONGEST_CHARACTER = 4;
 
     private final Map<String, Scheduler> schedulers;
 
-    /** @param schedulers a live view of this node's schedulers, by the names of their groups */
+    /**
+     * Creates the handlers.
+     *
+     * @param schedulers a live view of this node's schedulers, by the names of their groups
+     */
     JobHandlers(Map<String, Scheduler> schedulers) {
         this.schedulers = schedulers;
     }
@@ -118,7 +128,7 @@ final class JobHandlers {
                         .prints(columns));
     }
 
-    /** All of them are for operators, even those that only read. */
+    /** Returns the routes. All of them require the operator role, even the read-only ones. */
     List<Route> routes() {
         return List.of(
                 Route.of("GET", JOBS, this::list).query("finished", "limit"),
@@ -141,7 +151,7 @@ final class JobHandlers {
         List<Job> jobs = answer(request, new ClientScheduler(request, schedulers).jobs()).stream()
                 .filter(job -> job.state().isFinal() == finished)
                 .toList();
-        // Of the finished jobs, those that finished last are of interest; of the others, those that run next.
+        // If the list exceeds the limit, show the most recent finished jobs, or the unfinished jobs that run next.
         long skipped = finished ? Math.max(0, jobs.size() - limit) : 0;
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("count", jobs.size());
@@ -181,7 +191,7 @@ final class JobHandlers {
                 : problem;
     }
 
-    /** The body is a line with the job in JSON, and then a tar archive. */
+    /** Submits a job with input files. The request body is one line with the job in JSON, followed by a tar archive. */
     private ApiResponse submitWithInput(ApiRequest request) throws InterruptedException {
         ClientScheduler scheduler = new ClientScheduler(request, schedulers);
         scheduler.inputLimitBytes();
@@ -191,7 +201,7 @@ final class JobHandlers {
                 try {
                     return upload(request, scheduler, body, progress);
                 } finally {
-                    // A client reads no response before it has sent everything.
+                    // Consume the rest of the body, because a client reads no response until it has sent everything.
                     body.transferTo(OutputStream.nullOutputStream());
                 }
             } catch (IOException e) {
@@ -220,7 +230,10 @@ final class JobHandlers {
         }
     }
 
-    /** Waits without a limit, because another thread uses the request's streams until then. */
+    /**
+     * Runs an upload or download, and waits for it without a timeout, because another thread uses the request's streams
+     * until the transfer ends.
+     */
     private static <T> T transfer(Supplier<CompletableFuture<T>> start, Runnable heartbeat)
             throws InterruptedException {
         if (!TRANSFERS.tryAcquire()) {
@@ -270,7 +283,7 @@ final class JobHandlers {
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             } catch (Problem e) {
-                // The client finds that the body is too short.
+                // Only log the failure. The client detects it because the body is shorter than its Content-Length.
                 LOG.warn("job={} a download has failed: {}", id, e.getMessage());
             }
         };
@@ -327,7 +340,10 @@ final class JobHandlers {
         return ApiResponse.of(facts);
     }
 
-    /** Only the end of the output is kept, which may begin in the middle of a character. */
+    /**
+     * Returns the output without a partial UTF-8 character at its start. Only the end of the output is kept, so it may
+     * begin in the middle of a character.
+     */
     private static ByteBuffer wholeCharacters(JobOutput output) {
         ByteBuffer tail = output.tail();
         if (output.total() > tail.remaining()) {
@@ -403,7 +419,10 @@ final class JobHandlers {
                 .get();
     }
 
-    /** The result of a future: a function that returns its value or throws its exception. */
+    /**
+     * Returns a future that always succeeds, with a supplier that either returns the given future's value or throws its
+     * failure as a {@code Problem}.
+     */
     private static <T> CompletableFuture<Supplier<T>> deferFailure(CompletableFuture<T> future) {
         return future.<Supplier<T>>thenApply(value -> () -> value).exceptionally(failure -> () -> {
             throw refused(

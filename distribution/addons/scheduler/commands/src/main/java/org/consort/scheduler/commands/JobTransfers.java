@@ -28,8 +28,8 @@ import org.consort.internal.FileTrees;
 import org.consort.scheduler.archive.Tar;
 
 /**
- * The client's side of {@code job submit --input} and {@code job fetch}. Both stream, so they need neither memory nor
- * space for an archive.
+ * Implements the client side of {@code job submit --input} and {@code job fetch}. Both commands stream the archive, so
+ * they need neither memory nor disk space for it.
  */
 final class JobTransfers {
 
@@ -85,7 +85,7 @@ final class JobTransfers {
         try (InputStream archive = metered(Tar.pack(source), new Meter("uploaded", bytes, talk.progress()))) {
             String text = talk.send(new Endpoint.Request("POST", target + "?progress=true", plain.timeout())
                     .withUpload(new SequenceInputStream(spec, archive)));
-            // A stream has status 200 even if it ends with a problem.
+            // A streamed response has HTTP status 200 even if it ends with an error, so check the status in its body.
             if (Json.parse(text).get("status") instanceof Number status) {
                 throw Conversation.refusal(status.intValue(), text);
             }
@@ -112,7 +112,10 @@ final class JobTransfers {
         return bytes;
     }
 
-    /** Its failures are unchecked, so that they are not taken for those of the connection. */
+    /**
+     * Wraps the archive stream to report progress. Read errors are thrown as unchecked exceptions, so that they are not
+     * mistaken for errors of the connection.
+     */
     private static InputStream metered(InputStream archive, Meter meter) {
         return new FilterInputStream(archive) {
             @Override
@@ -128,7 +131,10 @@ final class JobTransfers {
         };
     }
 
-    /** The directory appears only when it is complete. */
+    /**
+     * Downloads a job's result or checkpoint into a new directory. The directory appears under its name only when it is
+     * complete.
+     */
     static String fetch(Conversation talk, Endpoint.Request show) throws IOException {
         Path target = talk.directory()
                 .resolve(String.valueOf(
@@ -167,7 +173,7 @@ final class JobTransfers {
     }
 
     private static Map<?, ?> choose(Map<String, Object> job, boolean wantsCheckpoint) {
-        // The input belongs to no attempt.
+        // Take the first archive that an attempt has written. This skips the input, whose attempt number is 0.
         return Stream.of(
                         wantsCheckpoint ? List.of() : job.getOrDefault("files", List.of()),
                         job.getOrDefault("checkpoints", List.of()))
@@ -187,7 +193,8 @@ final class JobTransfers {
             throws IOException {
         long bytes = archive.get("bytes") instanceof Number number ? number.longValue() : 0;
         Meter meter = new Meter("downloaded", Math.max(1, bytes), talk.progress());
-        // The status may be known only at the end. The start of the body is then the text of the problem.
+        // Keep the start of the body. The HTTP status may be known only at the end, and for an error, the body is the
+        // error's text instead of an archive.
         ByteArrayOutputStream start = new ByteArrayOutputStream();
         try (OutputStream tar = Tar.unpack(directory)) {
             int status = talk.node().exchange(request, new FilterOutputStream(tar) {
@@ -200,20 +207,20 @@ final class JobTransfers {
 
                 @Override
                 public void flush() {
-                    // Only tar's exit code counts.
+                    // Do not flush. Only tar's exit code determines whether the unpacking has succeeded.
                 }
             });
             if (status != Endpoint.OK) {
                 throw Conversation.refusal(status, start.toString(StandardCharsets.UTF_8));
             } else if (meter.bytes != bytes) {
-                // The node holds back the end of an archive whose digest is wrong.
+                // The node withholds the last bytes of an archive whose digest is wrong.
                 throw new IOException("it has ended after " + meter.bytes + " of " + bytes
                         + " bytes; the node's log says why. Try again");
             }
         } catch (IOException e) {
             throw new IOException("the download has failed, and nothing was saved: " + e.getMessage(), e);
         }
-        // Whoever has run the job may have forged the archive.
+        // Check for unsafe links and devices, because the member that ran the job may have forged the archive.
         Tar.inspect(directory).checkedBytes();
     }
 }

@@ -40,7 +40,7 @@ public final class SchedulerExtension implements Extension {
         schedulers.values().remove(scheduler);
     }
 
-    /** Adds a scheduler's ages of checkpoints, in seconds by job. */
+    /** Adds the supplier of a scheduler's checkpoint ages, which are in seconds and keyed by job id. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -49,7 +49,7 @@ public final class SchedulerExtension implements Extension {
         checkpointAges.put(String.valueOf(properties.get(GROUP)), ages);
     }
 
-    /** Removes the ages of a scheduler. */
+    /** Removes the supplier of a scheduler's checkpoint ages. */
     public void removeCheckpointAges(Supplier<Map<String, Double>> ages) {
         checkpointAges.values().remove(ages);
     }

@@ -31,7 +31,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** How the words of the commands for jobs become requests. In the tables, an underscore stands for a space. */
+/**
+ * Tests how the command lines of the job commands are translated into HTTP requests. In the tables, an underscore
+ * represents a space.
+ */
 class SchedulerExtensionTest {
 
     @RegisterExtension

@@ -7,20 +7,24 @@ import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 
 /**
- * Identifies an archive of a job's directory. It is also the name of the file, so a member can verify its copy without
- * any other information.
+ * Identifies an archive of a job's directory. The ID is also the name of the archive's file, so a member can verify its
+ * copy without any other information.
  *
  * @param job the id of the job
- * @param token of the attempt that wrote it, or the revision at which the upload of an input was announced
- * @param sequence 0 for the input, and rises with each later archive
- * @param sha256 of the archive, in hexadecimal
+ * @param token the token of the attempt that wrote the archive or, for an input, the revision at which its upload was
+ *     announced
+ * @param sequence 0 for the input; it increases with each later archive
+ * @param sha256 the digest of the archive, in hexadecimal
  */
 public record ArchiveId(String job, long token, long sequence, String sha256) {
 
     private static final Pattern NAME =
             Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})\\.([0-9]{1,18})\\.([0-9a-f]{64})\\.tar");
 
-    /** Reads a file name. Throws {@link MalformedException} unless it is that of an archive. */
+    /**
+     * Reads an ID that is encoded as its file name. Throws {@link MalformedException} if the name is not a valid
+     * archive name.
+     */
     public static ArchiveId read(ByteReader in) {
         return parse(in.getText()).orElseThrow(() -> new MalformedException("an invalid name of a checkpoint"));
     }

@@ -29,9 +29,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The archives on this member's disk. An archive gets its name only when it is complete and synced. If there is no
- * space for the last one of an attempt, it is a link to the job's directory, which is packed whenever it is read.
- * Thread-safe.
+ * Stores archives on this member's disk. An archive gets its final file name only when it is complete and synced. If
+ * there is no space for the last archive of an attempt, the archive is stored as a symbolic link to the job's
+ * directory, which is then packed whenever the archive is read. Thread-safe.
  */
 public final class CheckpointStore {
 
@@ -51,7 +51,10 @@ public final class CheckpointStore {
 
     private record Measure(long bytes, String sha256) {}
 
-    /** An archive without a name. Closing deletes it, unless it has got one. Not thread-safe. */
+    /**
+     * An archive in a temporary file that has not been added to the store yet. Closing the draft deletes the file,
+     * unless it has been saved. Not thread-safe.
+     */
     public final class Draft implements AutoCloseable {
 
         private final Path file;
@@ -76,9 +79,13 @@ public final class CheckpointStore {
             return measure;
         }
 
-        /** Throws unless the archive can be unpacked, has no foreign files, and is still within the limit then. */
+        /**
+         * Throws unless the archive can be unpacked, contains no devices or links that point outside it, and does not
+         * far exceed the size limit when it is unpacked.
+         */
         public void validate(long limitBytes) throws IOException, InterruptedException {
-            // Without its end, tar would accept the first files of an archive.
+            // Check for the end-of-archive marker, because tar would silently unpack the first files of a truncated
+            // archive.
             if (bytes() < END_BYTES
                     || !Arrays.equals(new byte[END_BYTES], read(file, bytes() - END_BYTES, END_BYTES))) {
                 throw new IOException("it is not a complete, uncompressed tar archive");
@@ -87,7 +94,8 @@ public final class CheckpointStore {
             JobDirectory trial = new JobDirectory(file.resolveSibling("trial-" + file.getFileName()));
             try {
                 trial.restore(out -> Files.copy(file, out));
-                // Holes and hard links take no space in an archive.
+                // The unpacked files can be far larger than the archive, because sparse files and hard links take
+                // almost no space in an archive.
                 if (Tar.inspect(trial.path()).checkedBytes() / 2 > Math.max(limitBytes, bytes() * 2)) {
                     throw new IOException("its files are far larger than the archive, and than the limit");
                 }
@@ -96,7 +104,7 @@ public final class CheckpointStore {
             }
         }
 
-        /** Syncs it, and adds it to the store. */
+        /** Syncs the archive to disk, and adds it to the store under the given ID. */
         public void save(ArchiveId id) throws IOException {
             if (Files.isSymbolicLink(file)) {
                 new JobDirectory(Files.readSymbolicLink(file)).sync();
@@ -114,7 +122,7 @@ public final class CheckpointStore {
         }
     }
 
-    /** Deletes the incomplete archives of an earlier process. */
+    /** Opens the store, and deletes the incomplete archives that an earlier process has left behind. */
     public CheckpointStore(Path directory) throws IOException {
         this.directory = Files.createDirectories(directory);
         for (Path file : FileTrees.list(directory)) {
@@ -124,31 +132,36 @@ public final class CheckpointStore {
         }
     }
 
-    /** Sets how much of the disk stays free, because the group's log may be on it too. */
+    /**
+     * Sets the reserve, which is the disk space that must stay free because the group's log may be on the same disk.
+     */
     public void reserve(long bytes) {
         reserveBytes = bytes;
     }
 
-    /** How much may be written to the file system of a directory; negative if the reserve is in use. */
+    /**
+     * Returns how many bytes may be written to the file system of a directory. The result is negative if less than the
+     * reserve is free.
+     */
     public long freeBytes(Path where) {
         return where.toFile().getUsableSpace() - reserveBytes;
     }
 
-    /** How much of the disk stays free. */
+    /** Returns the disk space that must stay free. */
     public long reserveBytes() {
         return reserveBytes;
     }
 
-    /** How much may still be stored. */
+    /** Returns how many more bytes may be stored. */
     public long freeBytes() {
         return freeBytes(directory);
     }
 
     /**
-     * Packs a directory, and gives up as soon as the condition no longer holds. The copy is neither digested nor synced
-     * yet, so this is fast.
+     * Packs a directory into a draft, and aborts as soon as {@code isWanted} returns false. The draft is neither hashed
+     * nor synced yet, so this is fast.
      *
-     * @throws IOException also if it has foreign files
+     * @throws IOException also if the directory contains a device, or a link that points outside it
      */
     public Draft pack(JobDirectory source, BooleanSupplier isWanted) throws IOException, InterruptedException {
         return draft(Tar.inspect(source.path()).checkedBytes(), bytes -> isWanted.getAsBoolean(), out -> {
@@ -159,15 +172,15 @@ public final class CheckpointStore {
     }
 
     /**
-     * Like {@link #pack}, but needs no space. The directory must stay as it is while this store {@linkplain #linked
-     * links} to it.
+     * Like {@link #pack}, but creates only a symbolic link to the directory, and so needs no space. The directory must
+     * not change while this store {@linkplain #linked links} to it.
      */
     public Draft link(JobDirectory source) throws IOException {
         Tar.inspect(source.path()).checkedBytes();
         return new Draft(Files.createSymbolicLink(directory.resolve(UUID.randomUUID() + PARTIAL), source.path()));
     }
 
-    /** The archives that are links, including those that were set aside. */
+    /** Returns the archives that are symbolic links to directories, including the archives that were set aside. */
     public List<ArchiveId> linked() throws IOException {
         return Stream.concat(FileTrees.list(directory).stream(), FileTrees.list(directory.resolve(ORPHANED)).stream())
                 .filter(Files::isSymbolicLink)
@@ -179,7 +192,7 @@ public final class CheckpointStore {
         return Files.isSymbolicLink(path(id));
     }
 
-    /** Stores a copy. Keeps nothing if the content throws. */
+    /** Stores a copy of an archive. Stores nothing if writing the content throws an exception. */
     void add(ArchiveId id, long bytes, Content verified) throws IOException, InterruptedException {
         try (Draft draft = draft(bytes, written -> true, verified)) {
             draft.save(id);
@@ -187,9 +200,10 @@ public final class CheckpointStore {
     }
 
     /**
-     * Writes a file.
+     * Writes the content to a new draft.
      *
-     * @param mayGrow is asked about each new size. If it refuses, this throws {@link CancellationException}
+     * @param mayGrow is called with the new size before each write. If it returns false, this method throws
+     *     {@link CancellationException}
      */
     public Draft draft(long leastBytes, LongPredicate mayGrow, Content content)
             throws IOException, InterruptedException {
@@ -217,7 +231,7 @@ public final class CheckpointStore {
         return draft;
     }
 
-    /** Throws unless so much may still be stored. */
+    /** Throws unless the given number of bytes can still be stored. */
     public void requireSpace(long bytes) throws DiskFullException {
         if (freeBytes() < bytes) {
             throw new DiskFullException();
@@ -238,7 +252,10 @@ public final class CheckpointStore {
         }
     }
 
-    /** Whether this member has an intact copy. Deletes a damaged one. */
+    /**
+     * Returns true if this member has an intact copy of the archive. A damaged copy is deleted or, if it is a link, set
+     * aside.
+     */
     boolean verify(ArchiveId id) throws IOException {
         try {
             if (measure(path(id)).sha256().equals(id.sha256())) {
@@ -257,12 +274,12 @@ public final class CheckpointStore {
         return false;
     }
 
-    /** Returns fewer bytes only at the end of the file. */
+    /** Reads part of an archive. Returns fewer than {@code length} bytes only at the end of the archive. */
     byte[] read(ArchiveId id, long offset, int length) throws IOException {
         return isLink(id) ? links.read(path(id), offset, length) : read(path(id), offset, length);
     }
 
-    /** Ends the reads that have not finished. */
+    /** Stops the {@code tar} processes of unfinished reads from linked directories. */
     void endReads() throws IOException {
         links.trim(0);
     }
@@ -289,7 +306,9 @@ public final class CheckpointStore {
         Files.deleteIfExists(path(id));
     }
 
-    /** Moves an archive out of this store, and leaves it to the operator. */
+    /**
+     * Moves an archive out of this store into the folder for orphaned archives, where the operator must deal with it.
+     */
     public void setAside(ArchiveId id) throws IOException {
         LOG.warn(
                 "job={} the group has no record of the archive {}: unpack it with tar, or delete it",

@@ -53,13 +53,16 @@ public final class CheckpointTransfer implements AutoCloseable {
     private static final long SYNC_BYTES_PER_SECOND = 100 << 20;
     private static final long SLOWEST_BYTES_PER_SECOND = 256 << 10;
 
-    /** A request has its type, the name of an archive, and a number. */
+    /**
+     * The type of a request. A request consists of its type, the name of an archive, and a number, which is an offset
+     * or a size.
+     */
     private enum Request {
-        /** Returns the chunk at an offset. */
+        /** Asks for the chunk at the given offset. */
         READ,
-        /** Fetches an archive of a size from the sender. */
+        /** Asks the receiver to fetch an archive of the given size from the sender. */
         COPY,
-        /** Deletes the archive if it is damaged. */
+        /** Asks the receiver to verify its copy of the archive, and to delete the copy if it is damaged. */
         VERIFY
     }
 
@@ -67,10 +70,11 @@ public final class CheckpointTransfer implements AutoCloseable {
     private final CheckpointStore store;
     private final Registration receiver;
 
-    /** When each node has last asked for a chunk. */
+    /** The time at which each node last requested a chunk. */
     private final Map<String, Long> readNanos = new ConcurrentHashMap<>();
 
-    // Copies wait for reads at other members, so the two can't share threads.
+    // Reads and copies need separate threads, because a copy waits for reads at other members and a shared pool could
+    // deadlock.
     private final ExecutorService reads = pool(1, new ArrayBlockingQueue<>(MAX_READS));
     private final ExecutorService copies = pool(MAX_COPIES, new SynchronousQueue<>());
 
@@ -87,10 +91,11 @@ public final class CheckpointTransfer implements AutoCloseable {
     }
 
     /**
-     * Returns true when a member has a verified copy of this member's archive on its disk, or false if it has no
-     * scheduler.
+     * Copies an archive from this member to another member. Returns true once that member has a verified copy on its
+     * disk, or false if it has no scheduler.
      *
-     * @param hasAlternative whether to give up early if the member stops reading, as it does if its disk hangs
+     * @param hasAlternative whether to give up early if the member stops requesting chunks, as happens if its disk
+     *     hangs
      */
     public boolean copyTo(Member member, ArchiveId id, long bytes, boolean hasAlternative)
             throws IOException, InterruptedException {
@@ -113,9 +118,9 @@ public final class CheckpointTransfer implements AutoCloseable {
     }
 
     /**
-     * Writes an archive from the disks of its holders, which may include this member. If one fails, the next continues.
-     * The last bytes are written only if the digest is right. If it is not, the holders that were used have deleted
-     * their damaged copies, so another try may succeed.
+     * Reads an archive from its holders, which may include this member, and writes it to the stream. If a holder fails,
+     * the read continues at the next holder. The last bytes are written only if the digest is correct. If the digest is
+     * wrong, the holders that were used delete their copies if they are damaged, so a retry may succeed.
      */
     public void read(ArchiveId id, long bytes, List<MemberId> holders, OutputStream out)
             throws IOException, InterruptedException {
@@ -134,7 +139,7 @@ public final class CheckpointTransfer implements AutoCloseable {
             byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, bytes - offset)];
             try {
                 ByteBuffer reply = await(window.remove());
-                // The digest shows if the copy is too short.
+                // A reply that is too short needs no check here, because it results in a wrong digest.
                 reply.get(chunk, 0, Math.min(chunk.length, reply.remaining()));
             } catch (IOException e) {
                 failure = unused.remove().name() + ": " + e.getMessage();
@@ -150,7 +155,10 @@ public final class CheckpointTransfer implements AutoCloseable {
         }
     }
 
-    /** Only a holder can tell whether its disk is at fault. */
+    /**
+     * Asks each holder that was used to verify its copy, and returns the exception to throw. Only a holder can
+     * determine whether its own copy is damaged.
+     */
     private IOException damaged(ArchiveId id, long bytes, List<MemberId> used) throws InterruptedException {
         for (MemberId holder : used) {
             Blocking.await(messenger.to(holder).ask(request(Request.VERIFY, id, 0), timeout(bytes)), Long.MAX_VALUE);
@@ -180,7 +188,7 @@ public final class CheckpointTransfer implements AutoCloseable {
                 .toBytes());
     }
 
-    /** Waits for a request to the group, and reports its failure like that of a disk. */
+    /** Waits for a request to the group, and reports its failure as an {@code IOException}, like a disk failure. */
     public static <T> T await(CompletableFuture<T> request) throws IOException, InterruptedException {
         try {
             Blocking.await(request, Long.MAX_VALUE);

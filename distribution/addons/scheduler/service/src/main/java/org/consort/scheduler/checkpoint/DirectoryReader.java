@@ -8,8 +8,8 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import org.consort.scheduler.archive.Tar;
 
 /**
- * Reads chunks of archives that exist only as directories. Each reader asks for them in order, so its {@code tar} keeps
- * running. Thread-safe.
+ * Reads chunks of archives that exist only as directories, by running {@code tar}. Each reader requests the chunks in
+ * order, so its {@code tar} process is kept running between requests. Thread-safe.
  */
 final class DirectoryReader {
 
@@ -19,12 +19,12 @@ final class DirectoryReader {
 
     private final Deque<Cursor> idle = new ConcurrentLinkedDeque<>();
 
-    /** Returns fewer bytes only at the end of the archive. */
+    /** Reads part of a directory's archive. Returns fewer than {@code length} bytes only at the end of the archive. */
     byte[] read(Path directory, long offset, int length) throws IOException {
         Cursor cursor = take(directory, offset);
         boolean hasMore = false;
         try {
-            // A pipe can't seek.
+            // Skip to the offset by reading, because a pipe does not support seeking.
             for (long left = offset - cursor.offset(); left > 0; left -= length) {
                 if (cursor.in().readNBytes((int) Math.min(left, length)).length == 0) {
                     break;
@@ -52,7 +52,7 @@ final class DirectoryReader {
         return new Cursor(directory, 0, Tar.packReproducibly(directory));
     }
 
-    /** Ends the processes of the readers that have waited longest, until only so many are left. */
+    /** Stops the {@code tar} processes that have been idle longest, until at most {@code kept} are left. */
     void trim(int kept) throws IOException {
         while (idle.size() > kept) {
             Cursor oldest = idle.poll();

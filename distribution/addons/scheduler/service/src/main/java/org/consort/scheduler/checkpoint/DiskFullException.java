@@ -2,10 +2,10 @@ package org.consort.scheduler.checkpoint;
 
 import java.io.IOException;
 
-/** Writing a file would leave less than the reserve free. */
+/** Thrown if writing a file would leave less free disk space than the configured reserve. */
 public final class DiskFullException extends IOException {
 
-    /** What an operator is told. */
+    /** The message for operators. */
     public static final String MESSAGE = "the disk is full: free some space, or lower disk.reserve.bytes";
 
     private static final long serialVersionUID = 1;

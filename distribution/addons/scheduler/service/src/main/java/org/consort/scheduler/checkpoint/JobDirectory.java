@@ -32,32 +32,37 @@ import org.consort.scheduler.archive.Tar;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A job's own directory on this member. It tells when the command has written a checkpoint. It never changes a file
- * while the command runs.
+ * A job's private directory on this member. This class detects when the command has written a checkpoint. It never
+ * changes a file while the command runs.
  */
 public record JobDirectory(Path path) {
 
-    /** A file is taken as changed if any of these has. */
+    /**
+     * The attributes of a file that are compared to detect a change. The file counts as changed if any of them differs.
+     */
     private record Version(
             FileTime modified, long bytes, @Nullable Object inode) {}
 
     /**
-     * What matches a job's pattern at one moment.
+     * The files that match a job's checkpoint pattern at one point in time.
      *
-     * @param directory one that matches, although only files count
+     * @param directory a directory that matches the pattern, if there is one. Only regular files count as checkpoints
      */
     public record Matches(Map<Path, Version> files, Optional<Path> directory) {
 
         /** Nothing matches. */
         public static final Matches NONE = new Matches(Map.of(), Optional.empty());
 
-        /** File times are coarse. Within one tick, {@code restart.10} is newer than {@code restart.9}. */
+        /**
+         * Orders files from oldest to newest. Modification times are coarse, so ties are broken by name, such that
+         * {@code restart.10} is newer than {@code restart.9}.
+         */
         private static final Comparator<Map.Entry<Path, Version>> AGE = Comparator.comparing(
                         (Map.Entry<Path, Version> file) -> file.getValue().modified())
                 .thenComparingInt(file -> file.getKey().toString().length())
                 .thenComparing(Map.Entry::getKey);
 
-        /** The newest file that was written since then. */
+        /** Returns the newest file that was created or changed since the earlier matches were taken. */
         public Optional<Path> newestSince(Matches before) {
             return files.entrySet().stream()
                     .filter(file -> !file.getValue().equals(before.files.get(file.getKey())))
@@ -66,7 +71,10 @@ public record JobDirectory(Path path) {
         }
     }
 
-    /** Looks only as deep as the pattern can match. The paths of the result are relative. */
+    /**
+     * Finds the files that match the policy's pattern. Searches only as deep as the pattern can match. The paths in the
+     * result are relative to this directory.
+     */
     public Matches find(CheckpointPolicy policy) throws IOException {
         PathMatcher pattern = policy.matcher();
         int depth = policy.pattern().contains("**")
@@ -96,17 +104,17 @@ public record JobDirectory(Path path) {
         return new Matches(files, directories.stream().min(Comparator.naturalOrder()));
     }
 
-    /** Replaces the contents by those of an archive. */
+    /** Replaces the contents of this directory with the contents of an archive. */
     public void restore(CheckpointStore.Content archive) throws IOException, InterruptedException {
         remove(path);
         try (OutputStream out = Tar.unpack(Files.createDirectories(path))) {
             archive.writeTo(out);
         }
-        // The archive has the permissions of the submitter's directory.
+        // Reset the permissions, because tar has applied the permissions of the submitter's directory.
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
     }
 
-    /** Forces its files to the disk. */
+    /** Syncs the directory's files to disk. */
     void sync() throws IOException {
         if (!run(path, "sync", "-f")) {
             throw new IOException(path + " can't be synced: check its disk");
@@ -119,11 +127,12 @@ public record JobDirectory(Path path) {
     }
 
     /**
-     * After the command's end, repairs what would keep the directory from being packed, or from being used elsewhere.
-     * Returns the files that it has deleted for that.
+     * Prepares the directory for packing and for use on another machine, after the command has ended. It makes all
+     * files readable, makes absolute links within the directory relative, and deletes devices and links that point
+     * outside. Returns the deleted files.
      */
     public List<Path> tidy() throws IOException {
-        // A failure shows in the next step.
+        // The result is ignored, because a failure shows up in the next step.
         run(path, "chmod", "-R", "u+rX");
         List<Path> links;
         try (Stream<Path> found =
@@ -155,8 +164,9 @@ public record JobDirectory(Path path) {
     }
 
     /**
-     * Deletes whatever a job has made, and returns whether that has worked. Unlike Java's methods, {@code rm} can't be
-     * led elsewhere by a directory that is swapped for a link, and handles trees of any depth.
+     * Deletes a directory tree that a job has created, and returns true on success. It runs {@code rm}, which handles
+     * trees of any depth and, unlike Java's methods, cannot be redirected to other files by replacing a directory with
+     * a link.
      */
     public static boolean remove(Path tree) throws IOException {
         if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS) || run(tree, "rm", "-rf")) {

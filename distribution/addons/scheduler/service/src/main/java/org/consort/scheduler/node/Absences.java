@@ -12,26 +12,29 @@ import org.consort.MemberId;
 import org.consort.View;
 
 /**
- * Decides when the member of an attempt is lost. One that was excluded because it was silent may only have lost its
- * network for a moment, and its processes still run. So it gets some time to rejoin. Runs on the thread of the
- * {@link JobRunner}.
+ * Decides when the member that runs an attempt counts as lost. A member that was excluded for being silent may only
+ * have had a brief network outage, with its processes still running, so it is given some time to rejoin. Runs on the
+ * thread of the {@link JobRunner}.
  */
 final class Absences {
 
-    /** What has become of the member of an attempt. */
+    /** The status of the member that runs an attempt. */
     enum Verdict {
-        /** It is there, or still has time to return. */
+        /** The member is in the group, or still has time to rejoin. */
         EXPECTED,
-        /** It has crashed, or has fallen silent in a group that worked. */
+        /** The member has crashed, or has stayed silent for too long while the group was active. */
         LOST,
-        /** It has vanished while the group did not work, so it could not have reported a planned stop. */
+        /** The member disappeared while the group was not active, so it could not have reported a planned stop. */
         MISSING
     }
 
     private final Group group;
     private final JobTable table;
 
-    /** Since when nodes have been missed, in this round and in the one before. */
+    /**
+     * The time since which each absent node has been missing. This map is for the current round, and {@code earlier} is
+     * for the previous round.
+     */
     private Map<String, Long> sinceNanos = new HashMap<>();
 
     private Map<String, Long> earlier = Map.of();
@@ -40,16 +43,16 @@ final class Absences {
     private long settleNanos;
 
     /**
-     * Since when this member has seen the group work without a break; the revision is {@link Long#MAX_VALUE} while it
-     * does not.
+     * The time since which this member has seen the group continuously active. {@code workingSinceRevision} is the
+     * revision at that time, or {@link Long#MAX_VALUE} while the group is not active.
      */
     private long workingSinceNanos;
 
     private long workingSinceRevision = Long.MAX_VALUE;
 
     /**
-     * The nodes that have been members with a scheduler since then. The first views don't count, because they may list
-     * nodes that have not returned.
+     * The nodes that have been seen as members with a scheduler since the group became active. The first views of that
+     * period are ignored, because they may list nodes that have not returned.
      */
     private final Set<String> seen = new HashSet<>();
 
@@ -59,8 +62,8 @@ final class Absences {
     }
 
     /**
-     * The group does not work now, or has not for a moment. Time counts only while it does, because nobody can rejoin
-     * otherwise.
+     * Resets the absence timers, because the group is not active or was briefly inactive. Absence is timed only while
+     * the group is active, because no node can rejoin otherwise.
      */
     void interrupt() {
         workingSinceRevision = Long.MAX_VALUE;
@@ -68,7 +71,7 @@ final class Absences {
         seen.clear();
     }
 
-    /** Begins to consider the running jobs again. */
+    /** Begins a new round of checks on the running jobs. */
     void beginRound(Duration timeout) {
         timeoutNanos = timeout.toNanos();
         if (group.state() != Group.State.ACTIVE) {
@@ -85,7 +88,10 @@ final class Absences {
         crashed.clear();
     }
 
-    /** A node that is back with a scheduler is expected. That scheduler knows whether it still has the attempt. */
+    /**
+     * Returns the status of the member that runs the attempt with this token. A node that has rejoined with a scheduler
+     * counts as expected, because that scheduler can itself determine whether it still has the attempt.
+     */
     Verdict of(MemberId member, long token, View view) {
         Optional<Member> now = view.member(member.name());
         if (!JobLifecycle.hasLeft(member, token - table.tokenBase(), view)
@@ -93,7 +99,8 @@ final class Absences {
             return Verdict.EXPECTED;
         }
         boolean isWitnessed = token > workingSinceRevision || seen.contains(member.name());
-        // A node that is stopped while its group is blocked can't leave, so its end looks like a crash.
+        // Trust a crash only if this member witnessed the departure. A node that is stopped while its group is blocked
+        // cannot leave properly, so its stop looks like a crash.
         if (isWitnessed && now.isEmpty() && crashed.computeIfAbsent(member.name(), group.spi()::hasCrashed)) {
             return Verdict.LOST;
         }
@@ -102,7 +109,7 @@ final class Absences {
         if (isWitnessed) {
             return nanos >= timeoutNanos ? Verdict.LOST : Verdict.EXPECTED;
         }
-        // A member that has seen it go comes first.
+        // Wait twice as long, so that a member that has witnessed the departure decides first.
         return nanos >= 2 * timeoutNanos ? Verdict.MISSING : Verdict.EXPECTED;
     }
 }

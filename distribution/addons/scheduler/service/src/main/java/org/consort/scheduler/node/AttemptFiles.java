@@ -44,7 +44,10 @@ final class AttemptFiles {
 
     private static final long LONG_PAUSE_MILLIS = 250;
 
-    /** Watching and pausing a job take at most a tenth of its time. */
+    /**
+     * After checking or pausing a job, wait this many times as long as that took, so that checks and pauses take at
+     * most a tenth of the job's time.
+     */
     private static final int REST_FACTOR = 9;
 
     private final Job job;
@@ -55,7 +58,7 @@ final class AttemptFiles {
     private String origin = "";
     private String problem = "";
 
-    /** The number of the uncommitted archive, or else of the next one. */
+    /** The sequence number of the uncommitted archive or, if there is none, of the next archive. */
     private long sequence = 1;
 
     private long backoffNanos = POLL_NANOS;
@@ -72,17 +75,21 @@ final class AttemptFiles {
         this.directory = context.folders().directory(job);
     }
 
-    /** Where this attempt has started, as a message for operators; empty for the first one. */
+    /**
+     * Returns a message for operators that says which checkpoint this attempt resumed from, or that it started over;
+     * empty for the first attempt.
+     */
     String origin() {
         return origin;
     }
 
     /**
-     * Unpacks the newest archive that a member has, and returns it. Without one, the directory is empty. Fails if the
-     * attempt is stopped meanwhile.
+     * Unpacks the newest archive that some member holds into the job's directory, and returns its manifest. If the job
+     * has no archive, the directory stays empty. Fails if the attempt is stopped in the meantime.
      */
     Optional<Manifest> restore(CompletableFuture<?> stop) throws IOException, InterruptedException {
-        // This replica has applied the start of the attempt, so no earlier one can add a checkpoint.
+        // A local read is enough. This replica has applied the start of this attempt, after which no earlier attempt
+        // can add a checkpoint.
         CheckpointRow row = context.table().checkpoints().known(job.id());
         sequence = Math.max(sequence, row.sequence());
         Optional<Manifest> source = row.source(replicator.members(), attempt.number());
@@ -91,7 +98,7 @@ final class AttemptFiles {
         }
         Files.createDirectories(directory.path());
         if (source.isPresent()) {
-            // Its files may be programs.
+            // Check who wrote the archive and that it is signed, because it may contain executable files.
             if (context.table()
                     .attempts()
                     .author(source.get())
@@ -122,7 +129,7 @@ final class AttemptFiles {
 
     private String origin(Optional<Manifest> checkpoint, CheckpointRow row) {
         if (checkpoint.isEmpty()) {
-            // An earlier start has left its note.
+            // A non-zero token means that an earlier start has written a note, even if this is still attempt 1.
             return attempt.number() == 1 && row.token() == 0
                     ? ""
                     : "started over, because no checkpoint had been committed";
@@ -135,7 +142,8 @@ final class AttemptFiles {
     }
 
     /**
-     * Saves checkpoints until the command has ended. If it writes them faster than they are copied, some are skipped.
+     * Saves checkpoints until the command has ended. If the command writes checkpoints faster than they can be copied,
+     * some are skipped.
      */
     void saveWhileRunning(CommandProcess process) throws InterruptedException {
         while (!Blocking.await(process.ended(), Math.max(backoffNanos, restUntilNanos - System.nanoTime()))) {
@@ -150,7 +158,10 @@ final class AttemptFiles {
         }
     }
 
-    /** Returns why there are no checkpoints, if the job's pattern or program seems to be at fault. */
+    /**
+     * Packs the directory if the command has written a new checkpoint. Returns a hint about why no checkpoints are
+     * saved if the job's pattern or program seems to be at fault, and otherwise an empty string.
+     */
     private String packIfChanged(CommandProcess process) throws IOException, InterruptedException {
         long beganNanos = System.nanoTime();
         CheckpointPolicy policy = job.spec().checkpoint().orElseThrow();
@@ -174,7 +185,8 @@ final class AttemptFiles {
     }
 
     private void packPaused(CommandProcess process, CheckpointPolicy policy) throws IOException, InterruptedException {
-        // These fail without a pause.
+        // Check the space and the directory's contents first, so that the command is not paused for a copy that would
+        // fail.
         try {
             replicator.store().requireSpace(Tar.inspect(directory.path()).checkedBytes());
         } catch (DiskFullException e) {
@@ -199,7 +211,8 @@ final class AttemptFiles {
         long pausedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos);
         try (draft) {
             Optional<Path> newest = found.newestSince(packed);
-            // The end of a command also ends its pause.
+            // Discard the copy if the command is being ended. That also ends its pause, so the files may have changed
+            // during the copy.
             if (newest.isPresent() && !process.isEnding()) {
                 uncommitted =
                         Optional.of(save(draft, Kind.CHECKPOINT, newest.get().toString()));
@@ -217,10 +230,10 @@ final class AttemptFiles {
     }
 
     /**
-     * After the command's end, adds the checkpoint that is not committed yet. After a hand-over, that is the directory
-     * as it is now.
+     * After the command has ended, adds the checkpoint that is not committed yet to the result. After a hand-over, that
+     * checkpoint is the directory in its current state.
      *
-     * @param wasGentle whether the command has left no half-written file
+     * @param wasGentle whether the command was stopped without leaving a half-written file
      */
     AttemptResult packLastCheckpoint(AttemptResult ended, boolean wasGentle) throws InterruptedException {
         Optional<CheckpointPolicy> policy =
@@ -242,7 +255,7 @@ final class AttemptFiles {
         return ended.with(uncommitted.stream().toList(), note);
     }
 
-    /** Adds the result. */
+    /** Packs the job's directory as its result archive, and adds the archive to the attempt's result. */
     AttemptResult packResult(AttemptResult ended) throws InterruptedException {
         try {
             if (directory.isEmpty()) {
@@ -257,7 +270,7 @@ final class AttemptFiles {
         }
     }
 
-    /** What has to be recorded if the node stops before it has saved anything. */
+    /** Returns the result that must be recorded if the node stops before it has saved the attempt's files. */
     AttemptResult unsaved(AttemptResult ended, boolean isFinal) {
         boolean isHandedOver = ended.cause() == AttemptResult.Cause.HAND_OVER
                 && job.spec().checkpoint().isPresent();
@@ -278,14 +291,14 @@ final class AttemptFiles {
     }
 
     /**
-     * Copies the last archives as far as that is possible now. They are committed in any case, since no later ones will
-     * come.
+     * Copies the attempt's final archives to as many of the required members as is possible now. The archives are
+     * committed even with too few copies, because no later archive will replace them.
      */
     AttemptResult copy(AttemptResult ended) throws InterruptedException {
         if (context.group().state() != Group.State.ACTIVE) {
             return ended;
         }
-        // This member may be about to leave.
+        // After a hand-over, make at least two copies, because this member may be about to leave.
         int copies = Math.max(
                 CheckpointReplicator.copies(job.spec()), ended.cause() == AttemptResult.Cause.HAND_OVER ? 2 : 1);
         List<Manifest> copied = new ArrayList<>();
@@ -311,7 +324,10 @@ final class AttemptFiles {
                         + ", because links must not leave the directory";
     }
 
-    /** The command has ended, so the directory itself can stand in for a copy that there is no space for. */
+    /**
+     * Packs the directory into an archive. If that fails, for example for lack of space, stores a link to the directory
+     * instead, which is safe because the command has ended.
+     */
     private Manifest pack(Kind kind, String name) throws IOException, InterruptedException {
         try (CheckpointStore.Draft draft = replicator.store().pack(directory, () -> true)) {
             return save(draft, kind, name);
@@ -324,7 +340,7 @@ final class AttemptFiles {
     }
 
     private Manifest save(CheckpointStore.Draft draft, Kind kind, String name) throws IOException {
-        // If this fails, the uncommitted archive stays.
+        // Abandon the uncommitted archive only after the new one is saved, so that it is kept if saving fails.
         long next = sequence + (uncommitted.isPresent() ? 1 : 0);
         ArchiveId archive = new ArchiveId(job.id(), attempt.token(), next, draft.sha256());
         Manifest manifest = new Manifest(
@@ -340,7 +356,10 @@ final class AttemptFiles {
         return manifest;
     }
 
-    /** With the next change of the row, its copies become garbage, which may free the space for a later one. */
+    /**
+     * Abandons the uncommitted archive, if any. After the next change of the job's checkpoint row, the archive's copies
+     * become garbage, and deleting them may free the space for a later archive.
+     */
     private void abandonUncommitted() {
         if (uncommitted.isPresent()) {
             uncommitted = Optional.empty();
@@ -361,7 +380,7 @@ final class AttemptFiles {
         }
     }
 
-    /** Shows a failure in the job's state, and backs off. */
+    /** Reports a failure in the job's status, and increases the delay before the next try. */
     private void report(String what, Exception cause) throws InterruptedException {
         String text = what + ": " + JobDirectory.explain(cause);
         if (!text.equals(problem)) {
@@ -386,7 +405,8 @@ final class AttemptFiles {
             throws IOException, InterruptedException {
         String note = JobLifecycle.join(origin, newProblem);
         long least = sequence;
-        // After a failure, the row may have either text.
+        // If the write fails, the row may have either the old or the new text. Use a non-empty placeholder, so that a
+        // later note clears the text.
         problem = newProblem.isEmpty() ? "unknown" : newProblem;
         requireGroup();
         CompletableFuture<Optional<CheckpointRow>> written = context.table()
@@ -402,8 +422,8 @@ final class AttemptFiles {
     }
 
     /**
-     * A request would wait for as long as the group is blocked, and the command may end meanwhile. Repeating it is
-     * safe.
+     * Throws if the group is not active. A request would otherwise wait for as long as the group is blocked, and the
+     * command may end in the meantime. It is safe to retry the request later.
      */
     private void requireGroup() throws IOException {
         if (context.group().state() != Group.State.ACTIVE) {

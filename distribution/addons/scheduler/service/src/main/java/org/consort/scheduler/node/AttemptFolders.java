@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folders in which attempts run at this member, each named after its job and token. A folder is deleted only when
- * the table shows that nobody needs it. So the files of a job that was lost here survive a restart of the node.
- * Thread-safe.
+ * The folders in which attempts run at this member. Each folder is named after its job and its attempt's token. A
+ * folder is deleted only when the job table shows that it is no longer needed, so the files of a job that was lost at
+ * this member survive a restart of the node. Thread-safe.
  */
 record AttemptFolders(Path root) {
 
@@ -45,7 +45,10 @@ record AttemptFolders(Path root) {
         return new JobDirectory(of(job).resolve("job"));
     }
 
-    /** Keeps the end of an attempt for the next scheduler, in case this one can't record it. */
+    /**
+     * Writes the result of an attempt to disk, so that the next scheduler on this node can record it if this scheduler
+     * cannot.
+     */
     void write(Job job, AttemptResult result) {
         try {
             Files.move(
@@ -57,7 +60,9 @@ record AttemptFolders(Path root) {
         }
     }
 
-    /** Empty if the attempt had not ended when its scheduler did. */
+    /**
+     * Reads the result of an attempt from disk. Returns empty if the attempt had not ended when its scheduler stopped.
+     */
     Optional<AttemptResult> read(Job job) {
         return read(of(job));
     }
@@ -70,17 +75,20 @@ record AttemptFolders(Path root) {
         }
     }
 
-    /** Frees the space of an attempt's {@code $TMPDIR}, since its folder may stay. */
+    /** Deletes an attempt's {@code $TMPDIR} to free its space, because the attempt's folder may be kept. */
     void deleteTemporaryFiles(Job job) {
         delete(of(job).resolve("scratch/tmp"));
     }
 
-    /** The same for the attempts of an earlier scheduler. Call it before any other starts. */
+    /**
+     * Deletes the {@code $TMPDIR} of every attempt that an earlier scheduler has left. Must be called before any new
+     * attempt starts.
+     */
     void deleteTemporaryFiles() throws IOException {
         FileTrees.list(root).forEach(folder -> delete(folder.resolve("scratch/tmp")));
     }
 
-    /** The jobs that have a folder. */
+    /** Returns the ids of the jobs that have a folder. */
     Set<String> jobs() throws IOException {
         return FileTrees.list(root).stream()
                 .map(folder -> NAME.matcher(folder.getFileName().toString()))
@@ -89,7 +97,7 @@ record AttemptFolders(Path root) {
                 .collect(Collectors.toSet());
     }
 
-    /** Deletes what is no longer needed. Blocks. A failure is repeated in the next call. */
+    /** Deletes the folders that are no longer needed. Blocks. A deletion that fails is retried in the next call. */
     void sweep(JobTable table, CheckpointStore store, String self) {
         try {
             Set<Path> unneeded = new HashSet<>();
@@ -100,7 +108,8 @@ record AttemptFolders(Path root) {
                 }
             }
             if (!unneeded.isEmpty()) {
-                // This comes last, because a link is made before the table changes.
+                // List the linked archives only after reading the table. A link is created before the table changes, so
+                // this order cannot miss one.
                 store.linked().forEach(archive -> unneeded.remove(of(archive.job(), archive.token())));
                 unneeded.forEach(AttemptFolders::delete);
             }
@@ -109,10 +118,10 @@ record AttemptFolders(Path root) {
         }
     }
 
-    /** A folder that resists is renamed, so that it is not tried again and again. */
+    /** Deletes a folder. A folder that cannot be deleted is renamed, so that later sweeps do not keep retrying it. */
     static void delete(Path folder) {
         try {
-            // The last processes of a killed attempt may still have been writing.
+            // Try twice, because the last processes of a killed attempt may still have been writing.
             boolean isGone = JobDirectory.remove(folder);
             if (!isGone && !JobDirectory.remove(folder)) {
                 LOG.warn(
@@ -134,7 +143,8 @@ record AttemptFolders(Path root) {
         if (known.filter(AttemptFolders::mayWantFiles).isPresent() && hasUnrecordedFiles(table, of(id, token))) {
             return true;
         } else if (last.isEmpty()) {
-            // A group that was bootstrapped again or restored may have lost the record of an attempt.
+            // Keep the files if the group may have lost the record of this attempt because it was bootstrapped again or
+            // restored.
             return token < table.tokenBase()
                     && known.filter(later -> JobLifecycle.usedAttempts(later) > 0)
                             .isEmpty()
@@ -144,7 +154,8 @@ record AttemptFolders(Path root) {
         boolean isOwn = last.get().member().name().equals(self);
         return job.state() == Job.State.RUNNING
                 || isOwn && (table.awaitingReport(id).isPresent() || isOnlyResult(table, job))
-                // The reads above may have seen different versions.
+                // Also keep the folder if the job has changed, because the reads above may then have seen different
+                // versions of it.
                 || !table.isLatest(version.orElseThrow());
     }
 
@@ -154,7 +165,10 @@ record AttemptFolders(Path root) {
                 && !JobLifecycle.isCancelled(job);
     }
 
-    /** Whether it has the only copy of a last checkpoint or result, even if a later attempt has begun without that. */
+    /**
+     * Returns true if the folder has the only copy of the attempt's last checkpoint or result, even if a later attempt
+     * has already started without that copy.
+     */
     private static boolean hasUnrecordedFiles(JobTable table, Path folder) {
         return read(folder)
                 .filter(end -> !end.isSaved()

@@ -15,12 +15,13 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * How an attempt has ended, with everything that its last transition records. It is also kept on the member's disk
- * until then, so a node that stops while its group is blocked records it after its restart.
+ * How an attempt has ended, with everything that is needed to record its last state transition. The result is also kept
+ * on the member's disk until it is recorded, so that a node that stops while its group is blocked can record it after a
+ * restart.
  *
- * @param archives its last checkpoint and its result, as far as they are new, in that order
- * @param note what is wrong with these
- * @param isSaved false if the job's result is only in its directory
+ * @param archives the attempt's last checkpoint and its result, in that order, each only if it is new
+ * @param note a description of any problem with these archives
+ * @param isSaved false if the job's result exists only in its directory
  */
 record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, String note, boolean isSaved) {
 
@@ -28,13 +29,13 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
 
     /** Why an attempt has ended. */
     enum Cause {
-        /** The command has exited, or was ended because of a limit or a cancellation. */
+        /** The command has exited, or was killed because of a limit or a cancellation. */
         COMMAND,
-        /** The command has not run. */
+        /** The member declined the job, so the command never ran. */
         DECLINED,
-        /** A member is stopping. */
+        /** A member is stopping, and hands the job over to the other members. */
         HAND_OVER,
-        /** A member was lost. */
+        /** A member that took part in the attempt was lost. */
         FAULT
     }
 
@@ -54,7 +55,7 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
         return new AttemptResult(cause, status, archives, JobLifecycle.join(note, why), false);
     }
 
-    /** The job's next state. */
+    /** Returns the job in the state that follows from this result. */
     Job next(Job running, Instant now) {
         Job next = switch (cause) {
             case COMMAND -> JobLifecycle.ended(running, status, now);
@@ -66,7 +67,8 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
     }
 
     /**
-     * The next state of a job that other members have queued again or given up meanwhile. Empty if this adds nothing.
+     * Applies this result late, to a job that other members have requeued or declared lost in the meantime. Returns
+     * empty if the result adds no information.
      */
     Optional<Job> late(Job job, Instant now) {
         if (job.state() == Job.State.QUEUED) {
@@ -74,7 +76,7 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
         } else if (cause != Cause.COMMAND && archives.isEmpty() && isSaved) {
             return Optional.empty();
         }
-        // It has been reported as finished, so its state stays.
+        // The job has already been reported as finished, so keep its state and only extend its detail.
         String news = status.exitCode().isPresent() && cause == Cause.COMMAND
                 ? "its command has exited with code " + status.exitCode().getAsInt()
                 : "its member has reported its files";
@@ -96,7 +98,7 @@ record AttemptResult(Cause cause, ExitStatus status, List<Manifest> archives, St
                 .toBytes();
     }
 
-    /** Throws {@link MalformedException} if the bytes are incomplete. */
+    /** Decodes a result. Throws {@link MalformedException} if the bytes are incomplete. */
     static AttemptResult read(byte[] bytes) {
         ByteReader in = ByteReader.of(ByteBuffer.wrap(bytes));
         in.check(in.getByte() == FORMAT, "an unknown format");

@@ -16,18 +16,20 @@ import org.consort.scheduler.Job;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 
 /**
- * Records who has started a job, and who has written its files. Any member can rewrite the job's own row, but none can
- * forge the writer, version or revisions of a row.
+ * Records which member has started a job, and which member has written its files. Any member can rewrite the job's own
+ * row, so these records rely on the writer, version and revisions of other rows, which no member can forge.
  *
- * <p>Each start has an empty row. The submission creates the first. A member that starts the job writes that row a
- * second time, and creates the next one in the same entry. Any other write breaks this chain, and the job does not
- * start again.
+ * <p>Each start of a job has one empty row. The submission creates the row for the first start. A member that starts
+ * the job writes that row a second time, and creates the row for the next start in the same log entry. Any other write
+ * breaks this chain, and the job then never starts again.
  */
 final class AttemptRows {
 
     private static final byte[] EMPTY = {};
 
-    /** The value of a row that ends a start which has used no attempt. */
+    /**
+     * The value of a "stopped" row if the job was returned to the queue, so that the start did not use up an attempt.
+     */
     private static final byte[] RETURNED = {1};
 
     private final ExtendedDatabase database;
@@ -40,7 +42,10 @@ final class AttemptRows {
         submission.put(SUBMISSIONS, key(id, 1), EMPTY);
     }
 
-    /** Adds the writes for a transition of a job that may start again. */
+    /**
+     * Adds the writes that record a start or a stop to the transaction of a state transition. Used for jobs that may
+     * start again.
+     */
     void record(Transaction.Builder transition, VersionedJob was, Job next) {
         int starts = starts(next.id());
         if (next.state() == Job.State.RUNNING) {
@@ -65,8 +70,9 @@ final class AttemptRows {
     }
 
     /**
-     * Whether a job has an attempt left, and the members of all earlier starts have left the group or stopped them.
-     * Only such a member or an operator can say that a start has used no attempt.
+     * Returns true if a job has an attempt left, and each earlier start has ended because its member has stopped it or
+     * has left the group. Only the member that made a start, or an operator, can declare that the start did not use up
+     * an attempt.
      */
     boolean allowStart(Job job, View view, Predicate<String> isOperator) {
         long previous = row(Key.of(job.id())).map(Row::revision).orElse(0L);
@@ -97,7 +103,10 @@ final class AttemptRows {
                         .equals(Optional.of(previous));
     }
 
-    /** The key of the row whose writer has made an archive. Its value is the archive's digest. */
+    /**
+     * Returns the key of an archive's voucher row. The row's writer is the member that made the archive, and its value
+     * is the archive's digest.
+     */
     static Key voucher(Manifest archive) {
         return archive.kind() == Job.Archive.Kind.INPUT
                 ? inputVoucher(archive.archive().job())
@@ -117,14 +126,17 @@ final class AttemptRows {
         return archive.archive().sha256().getBytes(StandardCharsets.US_ASCII);
     }
 
-    /** Who has made exactly this archive, as the log records it. */
+    /** Returns the member that made the archive with exactly this digest, as recorded in the log. */
     Optional<MemberId> author(Manifest archive) {
         return row(voucher(archive))
                 .filter(row -> row.text().equals(archive.archive().sha256()))
                 .flatMap(Row::writer);
     }
 
-    /** The key of a row that exists while a job's input is being copied. Its revision is the token of that archive. */
+    /**
+     * Returns the key of the row that exists while a job's input is being copied. The row's revision is the token of
+     * the input archive.
+     */
     static Key upload(String id) {
         return Key.of(prefix(id) + "upload");
     }
@@ -133,7 +145,7 @@ final class AttemptRows {
         return database.get(SUBMISSIONS, key);
     }
 
-    /** The prefix of a job's rows. An id has no slash. */
+    /** Returns the key prefix of a job's rows. The prefix is unambiguous, because a job id contains no slash. */
     static String prefix(String id) {
         return id + "/";
     }

@@ -5,14 +5,14 @@ import java.util.List;
 import org.consort.spi.Settings;
 
 /**
- * How many jobs a member runs and remembers.
+ * The scheduler's settings, which limit how many jobs a member runs and how much it stores.
  *
- * @param slots how many jobs run here at once; 0 for none
- * @param unprotected whether jobs run here although everybody could join the group
- * @param history how many finished jobs without files the group remembers
- * @param reserveBytes how much of the disk archives leave free
- * @param inputBytes the size of the largest input
- * @param absence how long an attempt outlasts the exclusion of a silent member
+ * @param slots how many jobs may run at this member at the same time; 0 for none
+ * @param unprotected whether this member runs jobs even if the group is unprotected, so that anyone could join it
+ * @param history how many finished jobs without files the group keeps
+ * @param reserveBytes how much disk space must stay free when archives are stored
+ * @param inputBytes the maximum size of an input
+ * @param absence how long an attempt is kept after its member was excluded for being silent
  */
 record Capacity(int slots, boolean unprotected, int history, long reserveBytes, long inputBytes, Duration absence) {
 
@@ -32,7 +32,7 @@ record Capacity(int slots, boolean unprotected, int history, long reserveBytes, 
     private static final int MAX_HISTORY = 2000;
     private static final int MAX_SLOTS = 10_000;
 
-    /** With the defaults for the input and for absences. */
+    /** Uses the defaults for the input size limit and the absence timeout. */
     Capacity(int slots, boolean unprotected, int history, long reserveBytes) {
         this(slots, unprotected, history, reserveBytes, INPUT_BYTES, Duration.ofMillis(ABSENCE_MILLIS));
     }

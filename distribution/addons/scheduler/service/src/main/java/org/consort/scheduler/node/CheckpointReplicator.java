@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps enough copies of each archive. On its own thread, it regularly compares this member's disk with the table: it
- * deletes obsolete archives, corrects the lists of holders, and replaces lost copies. Thread-safe.
+ * Keeps enough copies of each archive. On its own thread, it periodically compares this member's disk with the
+ * checkpoint table: it deletes obsolete archives, corrects the lists of holders, and replaces lost copies. Thread-safe.
  */
 final class CheckpointReplicator implements AutoCloseable {
 
@@ -49,7 +49,8 @@ final class CheckpointReplicator implements AutoCloseable {
     private final CheckpointTransfer transfer;
     private final ScheduledExecutorService thread;
 
-    // What has failed in this round and in the one before, so that a lasting failure is logged only once.
+    // The checks that have failed in this round and in the previous round. They are tracked so that a persistent
+    // failure is logged only once.
     private Set<String> failing = new HashSet<>();
     private Set<String> failedBefore = Set.of();
     private long copyingNanos;
@@ -70,7 +71,10 @@ final class CheckpointReplicator implements AutoCloseable {
         thread.execute(this::round);
     }
 
-    /** With thousands of results, a round takes long, and so rounds are further apart. */
+    /**
+     * Runs one round of checks and schedules the next. The pause grows with the duration of the round, which is long if
+     * there are thousands of results.
+     */
     private void round() {
         long beganNanos = System.nanoTime();
         check("all jobs", this::checkAll);
@@ -84,12 +88,15 @@ final class CheckpointReplicator implements AutoCloseable {
         return store;
     }
 
-    /** The members that have a scheduler, and so can hold archives. */
+    /** Returns the members that have a scheduler, and can therefore hold archives. */
     List<Member> members() {
         return table.offers().in(group.view()).members();
     }
 
-    /** Writes an archive from this member's copy, or from those of others. See {@link CheckpointTransfer#read}. */
+    /**
+     * Reads an archive into the stream, preferring this member's copy to the copies of other members. See
+     * {@link CheckpointTransfer#read}.
+     */
     void read(Manifest archive, OutputStream out) throws IOException, InterruptedException {
         List<MemberId> holders = archive.holdersAmong(group.view().members()).stream()
                 .map(Member::id)
@@ -101,12 +108,12 @@ final class CheckpointReplicator implements AutoCloseable {
     /**
      * The result of {@link #replicate}.
      *
-     * @param archive with its holders
-     * @param failures why members that have a scheduler got no copy; empty if all that were needed did
+     * @param archive the archive's manifest, with its updated holders
+     * @param failures why copying to members that have a scheduler has failed; empty if no attempted copy failed
      */
     record Copies(Manifest archive, int wanted, String failures) {
 
-        /** Throws unless there are as many as wanted. */
+        /** Returns the manifest. Throws if there are fewer copies than wanted. */
         Manifest all() throws IOException {
             if (archive.holders().size() < wanted) {
                 throw new IOException("it has " + archive.holders().size() + " of " + wanted + " copies ("
@@ -115,27 +122,30 @@ final class CheckpointReplicator implements AutoCloseable {
             return archive;
         }
 
-        /** The same, but fewer are enough if no other member has a scheduler. */
+        /** Like {@code all}, but accepts fewer copies if the only reason is that no other member has a scheduler. */
         Manifest allPossible() throws IOException {
             return failures.isEmpty() ? archive : all();
         }
     }
 
-    /** How many members keep the archives of a job. */
+    /** Returns how many members should keep a copy of each of the job's archives. */
     static int copies(JobSpec spec) {
         return spec.checkpoint().map(CheckpointPolicy::copies).orElse(CheckpointPolicy.DEFAULT_COPIES);
     }
 
-    /** Copies an archive of this member until enough members have it, or all were tried. */
+    /**
+     * Copies an archive from this member to other members, until enough members have it or all members have been tried.
+     */
     Copies replicate(Manifest archive, int copies) throws InterruptedException {
-        // Not only those with an offer, because a new scheduler may not have made one yet.
+        // Try all members, not only those that have published an offer, because a new scheduler may not have published
+        // one yet.
         List<Member> candidates = new ArrayList<>(group.view().members());
         List<Member> holders = new ArrayList<>(archive.holdersAmong(members()));
         candidates.stream()
                 .filter(member -> member.name().equals(group.self().name()) && !holders.contains(member))
                 .forEach(holders::add);
         candidates.removeAll(holders);
-        // Each job has its own order, which spreads the load.
+        // Shuffle the members in a different order for each job, to spread the load.
         Collections.shuffle(
                 candidates,
                 new Random(new SplittableRandom(archive.archive().job().hashCode()).nextLong()));
@@ -215,8 +225,9 @@ final class CheckpointReplicator implements AutoCloseable {
     }
 
     /**
-     * The first holder replaces lost copies. When their members return, the last one gives up its copy, unless the job
-     * still changes them.
+     * Adjusts the number of copies of an archive. The first holder replaces lost copies. If there are too many copies,
+     * because missing holders have returned, the last holders delete theirs, but only once the job has finished and its
+     * archives no longer change.
      */
     private void correctCopies(Manifest archive, List<Member> members) throws IOException, InterruptedException {
         List<Member> holders = archive.holdersAmong(members);
@@ -226,7 +237,8 @@ final class CheckpointReplicator implements AutoCloseable {
                 : table.known(archive.archive().job()).map(VersionedJob::job);
         int copies = job.map(found -> copies(found.spec())).orElse(holders.size());
         boolean isFinal = job.filter(found -> found.state().isFinal()).isPresent();
-        // A link keeps a directory on a disk that is full.
+        // If this member's archive is only a link, it keeps the job's directory on a disk that is full, so move it to
+        // another member.
         boolean movesAway = isFinal && members.size() > copies && store.isLink(archive.archive());
         int wanted = Math.min(movesAway ? copies + 1 : copies, members.size());
         if ((own == 0 || movesAway) && holders.size() < wanted) {
@@ -249,7 +261,10 @@ final class CheckpointReplicator implements AutoCloseable {
         }
     }
 
-    /** In a transaction, so that two members can't each rely on the other's copy. */
+    /**
+     * Deletes this member's copy if the given other members are still holders. The check is a transaction, so that two
+     * members cannot both delete their copies, each relying on the other's.
+     */
     private void giveUpCopy(ArchiveId archive, List<String> others) throws IOException, InterruptedException {
         String self = group.self().name();
         CheckpointRow row = CheckpointTransfer.await(table.checkpoints().updateHolders(archive, names -> {
@@ -263,7 +278,9 @@ final class CheckpointReplicator implements AutoCloseable {
         }
     }
 
-    /** A failure does not hold up the other checks, and the next round tries again. */
+    /**
+     * Runs a check and logs its failure. A failure does not affect the other checks, and the next round tries again.
+     */
     private void check(String subject, Check check) {
         try {
             check.run();

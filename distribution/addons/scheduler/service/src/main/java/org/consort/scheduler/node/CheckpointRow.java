@@ -15,12 +15,12 @@ import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * What the group knows about the archives of a job.
+ * The group's record of a job's archives.
  *
- * @param committed at most two, the newest first: its input, its last checkpoints, or its result
- * @param sequence no checkpoint with a lower number can be committed any more
- * @param token of the attempt that has written the note
- * @param note where that attempt has resumed, and what keeps it from saving checkpoints
+ * @param committed at most two archives, newest first: the job's input, its last checkpoints, or its result
+ * @param sequence the lowest sequence number with which a checkpoint can still be committed
+ * @param token the token of the attempt that has written the note
+ * @param note which checkpoint that attempt has resumed from, and what prevents it from saving checkpoints
  */
 record CheckpointRow(List<Manifest> committed, long sequence, long token, String note) {
 
@@ -33,7 +33,8 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
     /**
      * Describes an archive.
      *
-     * @param holders the nodes that have it on disk. They are names, because a disk outlives an incarnation
+     * @param holders the nodes that have the archive on disk. They are identified by name, because a disk outlives an
+     *     incarnation
      */
     record Manifest(
             ArchiveId archive,
@@ -44,7 +45,7 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
             Instant written,
             List<String> holders) {
 
-        /** Throws {@link MalformedException} if it is invalid. */
+        /** Decodes a manifest. Throws {@link MalformedException} if it is invalid. */
         static Manifest read(ByteReader in) {
             return new Manifest(
                     ArchiveId.read(in),
@@ -84,7 +85,10 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
         }
     }
 
-    /** Adds an archive, and keeps the best of the earlier checkpoints. Repeating this changes nothing. */
+    /**
+     * Returns a row with a new archive and one earlier checkpoint, preferably the newest that a current member holds.
+     * Adding the same archive again has no effect.
+     */
     CheckpointRow with(Manifest newest, List<Member> members) {
         if (newest.archive().sequence() < sequence) {
             return this;
@@ -98,7 +102,7 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
                 note);
     }
 
-    /** The row of a job that has succeeded needs no checkpoints. */
+    /** Returns a row that keeps only the result, because a job that has succeeded needs no checkpoints. */
     CheckpointRow onlyResult() {
         return new CheckpointRow(
                 committed.stream()
@@ -109,7 +113,10 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
                 note);
     }
 
-    /** Sets the note, and gives up the uncommitted checkpoints before a sequence number. */
+    /**
+     * Returns a row with a new note, in which checkpoints with a sequence number below {@code leastSequence} can no
+     * longer be committed.
+     */
     CheckpointRow noted(long by, long leastSequence, String text) {
         return new CheckpointRow(
                 committed,
@@ -125,21 +132,25 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
         return new CheckpointRow(changed, sequence, token, note);
     }
 
-    /** The checkpoints that one of these members holds, the newest first. */
+    /** Returns the archives that at least one of the given members holds, newest first. */
     private List<Manifest> available(List<Member> members) {
         return committed.stream()
                 .filter(each -> !each.holdersAmong(members).isEmpty())
                 .toList();
     }
 
-    /** The archive that a start with this attempt number restores. Empty if the job has none, or has to wait. */
+    /**
+     * Returns the archive from which an attempt with this number restores the job's directory. Returns empty if the job
+     * has no archive, or must wait for a member that holds one.
+     */
     Optional<Manifest> source(List<Member> members, int attempt) {
         return available(members).stream().filter(acceptable(attempt)::contains).findFirst();
     }
 
     /**
-     * After a planned stop, the attempt's number is the same, and its member will return. So the job does not go back
-     * to an earlier checkpoint.
+     * Returns the archives from which an attempt with this number may resume. If the newest archive has the same
+     * attempt number, the job was interrupted by a planned stop and its member is expected to return, so the job must
+     * not fall back to an earlier checkpoint.
      */
     private List<Manifest> acceptable(int attempt) {
         return committed.stream()
@@ -151,7 +162,9 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
                 .orElse(committed);
     }
 
-    /** Why the job can't start: it has an input or checkpoints, but no {@link #source}. */
+    /**
+     * Returns the reason why the job cannot start, if it has an input or checkpoints but no available {@link #source}.
+     */
     Optional<String> obstacle(List<Member> members, int attempt) {
         if (committed.isEmpty() || source(members, attempt).isPresent()) {
             return Optional.empty();
@@ -180,7 +193,7 @@ record CheckpointRow(List<Manifest> committed, long sequence, long token, String
                 .toBytes();
     }
 
-    /** Throws {@link MalformedException} if the row is invalid. */
+    /** Decodes a row. Throws {@link MalformedException} if the row is invalid. */
     static CheckpointRow read(Row row) {
         ByteReader in = ByteReader.of(row.value());
         in.check(in.getByte() == FORMAT, "an unknown format");

@@ -18,8 +18,8 @@ import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.spi.MalformedException;
 
 /**
- * The {@link CheckpointRow} of each job. {@link JobTable} deletes it when the job is cancelled, or ends with nothing to
- * keep. Thread-safe.
+ * The table with the {@link CheckpointRow} of each job. {@link JobTable} deletes a job's row when the job is cancelled,
+ * or ends without an archive to keep. Thread-safe.
  */
 final class CheckpointTable {
 
@@ -34,7 +34,8 @@ final class CheckpointTable {
     }
 
     /**
-     * Changes the row of a running job, and returns it. Returns empty, and changes nothing, if this attempt is over.
+     * Changes the row of a running job, and returns the new row. Returns empty, and changes nothing, if the attempt
+     * with this token is no longer running.
      */
     CompletableFuture<Optional<CheckpointRow>> update(String id, long token, UnaryOperator<CheckpointRow> change) {
         return database.transact(session -> {
@@ -51,7 +52,8 @@ final class CheckpointTable {
                         signatures.sign(session, newest);
                     });
             before.removeAll(vouchers(after));
-            // That of the input also tells a repeated submission from another one.
+            // Keep the input's voucher, because it is also used to distinguish a repeated submission from a different
+            // one.
             before.remove(AttemptRows.inputVoucher(id));
             before.forEach(dropped -> {
                 session.delete(JobTable.SUBMISSIONS, dropped);
@@ -65,7 +67,7 @@ final class CheckpointTable {
         return row.committed().stream().map(AttemptRows::voucher).collect(Collectors.toCollection(HashSet::new));
     }
 
-    /** Changes the holders of a checkpoint, if it is still kept. */
+    /** Changes the holders of an archive, if the archive is still in the job's row. */
     CompletableFuture<CheckpointRow> updateHolders(ArchiveId archive, UnaryOperator<Stream<String>> change) {
         return database.transact(session -> apply(session, archive.job(), row -> row.withHolders(archive, change)));
     }
@@ -79,12 +81,12 @@ final class CheckpointTable {
         return after;
     }
 
-    /** A job's row in this member's replica. Throws {@link MalformedException} if it is invalid. */
+    /** Returns a job's row from this member's replica. Throws {@link MalformedException} if the row is invalid. */
     CheckpointRow known(String id) {
         return read(database.get(NAME, Key.of(id)));
     }
 
-    /** Like {@link #known}, but an invalid row has no archives. */
+    /** Like {@link #known}, but returns an empty row if the stored row is invalid. */
     CheckpointRow knownOrEmpty(String id) {
         try {
             return known(id);
@@ -93,12 +95,12 @@ final class CheckpointTable {
         }
     }
 
-    /** Whether a job has a row in this member's replica. */
+    /** Returns true if a job has a row in this member's replica. */
     boolean has(String id) {
         return database.get(NAME, Key.of(id)).isPresent();
     }
 
-    /** The jobs that have a row in this member's replica. */
+    /** Returns the ids of the jobs that have a row in this member's replica. */
     List<String> ids() {
         try (DatabaseSnapshot reading = database.snapshot()) {
             return reading.scan(NAME, KeyRange.all(), Integer.MAX_VALUE).stream()
@@ -107,7 +109,10 @@ final class CheckpointTable {
         }
     }
 
-    /** Whether an archive is not committed, and never will be. This holds however far this member's replica lags. */
+    /**
+     * Returns true if an archive is not among the job's committed archives, and can never be committed. A result of
+     * true is correct no matter how far this member's replica lags.
+     */
     boolean isGarbage(ArchiveId archive) {
         try (DatabaseSnapshot reading = database.snapshot()) {
             Key key = Key.of(archive.job());
@@ -130,8 +135,8 @@ final class CheckpointTable {
     }
 
     /**
-     * Whether {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit was lost when the group was
-     * bootstrapped again, restored or forced.
+     * Returns true if an archive that is {@linkplain #isGarbage garbage} may be a job's last checkpoint, whose commit
+     * was lost when the group was bootstrapped again, restored or forced.
      */
     boolean isOrphaned(ArchiveId archive) {
         if (archive.token() >= database.tokenBase()) {
@@ -140,7 +145,7 @@ final class CheckpointTable {
         CheckpointRow row = known(archive.job());
         return database.get(JobTable.JOBS, Key.of(archive.job()))
                 .map(JobText::read)
-                // A later job may have the same id.
+                // Check that the archive belongs to this job, and not to an earlier job with the same id.
                 .filter(job -> job.index() < archive.token()
                         || database.get(JobTable.SUBMISSIONS, AttemptRows.inputVoucher(job.id()))
                                 .filter(input -> input.text().equals(archive.sha256()))

@@ -9,10 +9,10 @@ import org.consort.RejectedException;
 import org.consort.database.DatabaseError;
 import org.consort.scheduler.SchedulerError;
 
-/** Translates failures of the database for callers of the scheduler. */
+/** Translates database failures into the exceptions that the scheduler's callers receive. */
 final class DatabaseOutcomes {
 
-    /** The rejections that a retry would only repeat. */
+    /** The database errors that are permanent, so that a retry would fail in the same way. */
     private static final Set<ErrorCode> PERMANENT =
             Set.of(DatabaseError.BODY_FAILED, DatabaseError.LIMIT, DatabaseError.MALFORMED);
 
@@ -21,7 +21,7 @@ final class DatabaseOutcomes {
     /**
      * Returns the result of a request to the database.
      *
-     * @throws ConsortException if the request was not carried out, or if that is unknown
+     * @throws ConsortException if the request was not executed, or if its outcome is unknown
      */
     static <T> T orThrow(Outcome<T> outcome) {
         if (!(outcome instanceof Outcome.Rejected<T> rejected)) {

@@ -17,9 +17,9 @@ import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.spi.Blocking;
 
 /**
- * Finds the jobs that this machine can't run, so that it leaves them to others. It checks what it can before it takes a
- * job, and backs off if a start has failed all the same. Runs on the thread of the {@link JobRunner}; the checks run on
- * workers, because a file system may hang.
+ * Determines which jobs this machine cannot run, so that this member leaves them to other members. It checks as much as
+ * possible before the member takes a job, and backs off if a start fails nevertheless. Runs on the thread of the
+ * {@link JobRunner}. The checks run on worker threads, because a file system may hang.
  */
 final class Declines {
 
@@ -41,14 +41,17 @@ final class Declines {
     private final Map<String, Backoff> backoffs = new HashMap<>();
     private final Set<CompletableFuture<?>> hanging = new HashSet<>();
 
-    /** Of the jobs that were last considered, in that order. */
+    /**
+     * The reasons for declining the jobs that were considered in the last round, in the order in which they were
+     * considered.
+     */
     private final Map<String, String> reasons = new LinkedHashMap<>();
 
     Declines(JobSlot.Context context) {
         this.context = context;
     }
 
-    /** Begins to consider the queued jobs again. */
+    /** Begins a new round of considering the queued jobs. */
     void beginRound() {
         long nowNanos = System.nanoTime();
         hanging.removeIf(CompletableFuture::isDone);
@@ -59,7 +62,7 @@ final class Declines {
         context.disk().problem().ifPresent(why -> reasons.put(OfferTable.PAUSED, why));
     }
 
-    /** Whether this member declines a job now. */
+    /** Returns true if this member currently declines a job. */
     boolean declines(JobSpec spec, Needs needs) {
         String key = needs.key();
         Optional<String> why = Optional.ofNullable(backoffs.get(key))
@@ -91,7 +94,7 @@ final class Declines {
     private Optional<String> obstacle(JobSpec spec, Needs needs) {
         try {
             CheckpointStore store = context.replicator().store();
-            // Its directory, and at least one archive of it.
+            // The job needs space for its directory, and for at least one archive of that directory.
             if (context.disk().isFull()
                     || spec.directory().isEmpty()
                             && Math.min(
@@ -107,7 +110,10 @@ final class Declines {
         }
     }
 
-    /** Declines such jobs for a second, and for twice as long after each further failure. */
+    /**
+     * Records a failed start. Jobs with the same needs are then declined for one second, and for twice as long after
+     * each further failure.
+     */
     void failed(Needs needs, String why) {
         backoffs.merge(
                 needs.key(),
@@ -115,7 +121,9 @@ final class Declines {
                 (last, next) -> new Backoff(why, next.beganNanos(), Math.min(2 * last.nanos(), MAX_BACKOFF_NANOS)));
     }
 
-    /** The reasons of this round, for other members to show. */
+    /**
+     * Returns the reasons for declining jobs in this round. They are published so that other members can display them.
+     */
     Map<String, String> reasons() {
         return Map.copyOf(reasons);
     }

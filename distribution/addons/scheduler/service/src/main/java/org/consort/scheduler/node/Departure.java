@@ -14,15 +14,15 @@ import org.consort.Group;
 import org.consort.scheduler.Job;
 
 /**
- * Decides when a member that is stopping has handed its jobs over. {@link #check} runs on the thread of the
- * {@link JobRunner}; the rest on any.
+ * Decides when a member that is stopping has finished handing over its jobs. {@link #check} runs on the thread of the
+ * {@link JobRunner}; the other methods may be called from any thread.
  */
 final class Departure {
 
-    /** How long a hand-over waits to see whether the members that run jobs are stopping too. */
+    /** How long a hand-over waits to see whether other members that run jobs are stopping too. */
     static final long TOGETHER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    /** How long it waits for a group that is blocked. */
+    /** How long a hand-over waits for a group that is blocked. */
     private static final long BLOCKED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int SHOWN_JOBS = 10;
@@ -36,12 +36,12 @@ final class Departure {
     private volatile String waitsFor = "jobs";
 
     /**
-     * What this member has to do with jobs now.
+     * This member's current involvement in jobs.
      *
-     * @param reserved the jobs with several ranks that have reserved slots here, or use them
-     * @param busy those of them that have a command here
-     * @param running all jobs that run in the group
-     * @param isOffering whether an offer of this member is being written
+     * @param reserved the jobs with several ranks that have reserved slots at this member, or are using them
+     * @param busy the reserved jobs that are running a command at this member
+     * @param running all jobs that are running in the group
+     * @param isOffering whether this member's offer is currently being written
      */
     record Work(
             Map<String, JobSlot> slots,
@@ -56,7 +56,10 @@ final class Departure {
         this.name = group.self().name();
     }
 
-    /** Begins the hand-over, or shortens it. Jobs get half of the limit. Returns whether that has changed anything. */
+    /**
+     * Begins the hand-over, or shortens its time limit. Jobs get half of the limit to exit. Returns true if this call
+     * has changed the time that jobs get.
+     */
     boolean begin(Duration limit) {
         long millis = Math.max(1, limit.toMillis() / 2);
         if (stopMillis() == 0) {
@@ -65,24 +68,26 @@ final class Departure {
         return stopMillis.getAndUpdate(last -> last == 0 ? millis : Math.min(last, millis)) != stopMillis();
     }
 
-    /** How long jobs have to exit; 0 unless this member is stopping. */
+    /** Returns the time that jobs are given to exit, or 0 if this member is not stopping. */
     long stopMillis() {
         return stopMillis.get();
     }
 
-    /** Completes when no job runs here any more, or ever will. */
+    /** Returns a future that completes when no job runs at this member any more, and none can start. */
     CompletableFuture<Void> done() {
         return done;
     }
 
-    /** What is still to be done, for the operator. */
+    /** Returns what the hand-over is still waiting for, as a message for operators; empty if it is complete. */
     Optional<String> progress() {
         return done.isDone() ? Optional.empty() : Optional.of(waitsFor);
     }
 
     /**
-     * @param inactiveNanos for how long the group has not worked here. Without it, the next scheduler records the
-     *     results
+     * Completes the hand-over if no job needs this member any more, and otherwise updates the progress message.
+     *
+     * @param inactiveNanos how long the group has been inactive at this member. If the group is unavailable, the
+     *     hand-over does not wait for results to be recorded; the next scheduler on this node records them
      */
     void check(Work work, long inactiveNanos) {
         boolean hasGroup = group.state() != Group.State.LEFT && inactiveNanos <= BLOCKED_NANOS;
@@ -113,7 +118,10 @@ final class Departure {
                 + (open.size() > SHOWN_JOBS ? " and " + (open.size() - SHOWN_JOBS) + " more" : "");
     }
 
-    /** Until it is withdrawn, a job can start in the reserved slots. */
+    /**
+     * Returns true if this member's published offer still reserves slots. Until the reservation is withdrawn, a job can
+     * start in those slots.
+     */
     private boolean hasReservation() {
         return group.view()
                 .member(name)
@@ -122,7 +130,10 @@ final class Departure {
                 .isPresent();
     }
 
-    /** Reads the table, because the runner's copy may lag. */
+    /**
+     * Returns true if the job occupies slots at this member. It reads the table, because the runner's copy of the jobs
+     * may be stale.
+     */
     private boolean usesThisMember(String id) {
         return table.known(id)
                 .filter(known -> JobLifecycle.slotsAt(known.job(), name) > 0)
@@ -130,8 +141,8 @@ final class Departure {
     }
 
     /**
-     * If several nodes stop together, each stays while the others need it: for the copies of their checkpoints, and for
-     * a majority.
+     * Returns true if a job that runs elsewhere may be about to be handed over. If several nodes stop together, each
+     * node stays while the other nodes need it to hold copies of their checkpoints and to form a majority.
      */
     private boolean mayBeHandedOver(Job job) {
         return System.nanoTime() - beganNanos < TOGETHER_NANOS

@@ -17,9 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps jobs from filling the disk of their directories, which may also have the group's log. It pauses all commands
- * when half of the reserve is used, until all of it is free again. A command can take the rest between two looks, so a
- * ballast file is deleted then. Thread-safe.
+ * Keeps jobs from filling the disk that holds their directories, and possibly the group's log. It pauses all commands
+ * when half of the reserved disk space is used, and resumes them when the whole reserve is free again. A command can
+ * fill the rest of the disk between two checks, so a preallocated ballast file is deleted at that point to free some
+ * space. Thread-safe.
  */
 final class DiskWatch {
 
@@ -36,7 +37,7 @@ final class DiskWatch {
     private volatile boolean isFull;
     private volatile boolean isNeeded;
 
-    /** The size of the ballast, even if it could not be made. */
+    /** The intended size of the ballast file, which is set even if the file could not be created. */
     private long ballastBytes;
 
     DiskWatch(Path root, CheckpointStore store) {
@@ -45,14 +46,14 @@ final class DiskWatch {
         this.store = store;
     }
 
-    /** Watches a command until it ends. */
+    /** Registers a command, so that it is paused while the disk is full. The command is removed when it ends. */
     void add(CommandProcess command) {
         commands.add(command);
         command.ended().thenRun(() -> commands.remove(command));
         added.complete(null);
     }
 
-    /** This member runs jobs, so it needs the ballast. */
+    /** Records that this member runs jobs, and therefore needs the ballast file. */
     void expectCommands() {
         isNeeded = true;
         added.complete(null);
@@ -62,14 +63,14 @@ final class DiskWatch {
         return isFull;
     }
 
-    /** Why commands are paused, and what to do about it. */
+    /** Returns a message that explains why commands are paused and how to fix that; empty if none are paused. */
     Optional<String> problem() {
         return isFull && !commands.isEmpty()
                 ? Optional.of("the disk is full: free some space, cancel a job, or lower disk.reserve.bytes")
                 : Optional.empty();
     }
 
-    /** Watches until this thread is interrupted. */
+    /** Monitors the disk until the calling thread is interrupted. */
     void run() {
         try {
             while (true) {
@@ -86,7 +87,7 @@ final class DiskWatch {
         long reserveBytes = store.reserveBytes();
         long freeBytes = root.toFile().getUsableSpace() - reserveBytes;
         boolean wasFull = isFull;
-        // A directory that does not exist has no space either.
+        // Check that the directory exists, because a missing directory also reports no usable space.
         isFull = freeBytes < (wasFull ? 0 : -reserveBytes / 2) && Files.isDirectory(root);
         commands.forEach(command -> command.hold(isFull));
         if (isFull && !wasFull) {
@@ -109,8 +110,9 @@ final class DiskWatch {
     }
 
     /**
-     * A write that is under way would take the space of the ballast too. A command that is ending is not held, so it
-     * may have to be killed.
+     * Deletes the ballast file once all commands have stopped; a write that is still in progress would otherwise use up
+     * the freed space too. A command that is already ending is not paused, so it is killed if the space is critically
+     * low.
      */
     private void makeRoom(boolean isCritical) throws IOException {
         if (isCritical) {

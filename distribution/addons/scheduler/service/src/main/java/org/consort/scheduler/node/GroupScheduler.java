@@ -40,7 +40,7 @@ final class GroupScheduler implements AutoCloseable {
      * Opens the scheduler.
      *
      * @param data the absolute path of the container's private directory for data
-     * @param secrets returns what else jobs must not see
+     * @param secrets supplies additional paths that must be hidden from jobs
      * @throws IllegalArgumentException if the group has no database
      */
     GroupScheduler(Group group, Path data, Supplier<Set<Path>> secrets, Capacity capacity) throws IOException {
@@ -49,7 +49,7 @@ final class GroupScheduler implements AutoCloseable {
         Path archives = data.resolve("checkpoints-" + group.name());
         CheckpointStore store = new CheckpointStore(archives);
         store.reserve(capacity.reserveBytes());
-        // Either folder may be a link to another disk.
+        // Hide the folders for attempts and archives explicitly, because either one may be a link to another disk.
         Containment containment = new Containment(
                 attempts,
                 () -> Stream.concat(secrets.get().stream(), Stream.of(data, attempts, archives))
@@ -97,7 +97,7 @@ final class GroupScheduler implements AutoCloseable {
         runner.resize(capacity);
         if (capacity.slots() > 0) {
             context.disk().expectCommands();
-            // So that the status has the result before the first job.
+            // Probe for namespace support now, so that the status shows the result before the first job runs.
             context.workers().execute(() -> {
                 try {
                     context.containment().launcher();
@@ -108,7 +108,7 @@ final class GroupScheduler implements AutoCloseable {
         }
     }
 
-    /** Why this node runs no jobs although it has slots. */
+    /** Returns the reason why this node runs no jobs although it has slots, if any. */
     Optional<String> refusal() {
         return runner.refusal().or(() -> context.disk().problem().map(why -> "its jobs are paused, because " + why));
     }

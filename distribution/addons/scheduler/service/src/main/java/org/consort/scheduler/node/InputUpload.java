@@ -21,15 +21,20 @@ import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Blocking;
 
-/** The submission of a job with an input. The archive is on enough disks before the job exists. */
+/** Submits a job with input files. The job is created only after the input archive is on enough disks. */
 record InputUpload(JobSlot.Context context, JobSpec spec, InputStream input, long limitBytes) {
 
-    /** Far slower than any network. After that, the members delete an input whose submitter has died. */
+    /**
+     * The transfer rate from which the time limit of an upload is computed; it is far slower than any network. After
+     * that time limit, the members delete an input whose submitter has died.
+     */
     private static final long SLOWEST_BYTES_PER_SECOND = 1 << 20;
 
     private static final Duration LEAST_TIME = Duration.ofMinutes(10);
 
-    /** Blocks. Throws a {@link ConsortException} if it fails. */
+    /**
+     * Stores and replicates the input, and submits the job. Blocks, and throws a {@link ConsortException} on failure.
+     */
     Job submit() throws InterruptedException {
         CheckpointStore store = context.replicator().store();
         try (CheckpointStore.Draft draft = store.draft(0, bytes -> bytes <= limitBytes, out -> Tar.copy(input, out))) {

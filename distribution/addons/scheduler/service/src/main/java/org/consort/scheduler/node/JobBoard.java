@@ -26,7 +26,10 @@ final class JobBoard {
 
     private final Predicate<String> hasFiles;
 
-    /** A finished job for which the predicate holds is not part of the history, and so is never forgotten. */
+    /**
+     * Creates an empty board. A finished job for which {@code hasFiles} is true does not count towards the history
+     * limit, and is therefore never removed as excess history.
+     */
     JobBoard(Predicate<String> hasFiles) {
         this.hasFiles = hasFiles;
     }
@@ -65,7 +68,9 @@ final class JobBoard {
         return byState.computeIfAbsent(state, none -> new TreeMap<>()).values();
     }
 
-    /** Returns the oldest finished jobs beyond this number, except those that queued jobs depend on. */
+    /**
+     * Returns the oldest finished jobs that exceed the limit {@code kept}, except for jobs that queued jobs depend on.
+     */
     List<VersionedJob> excessHistory(int kept) {
         int excess = finished.size() - kept;
         if (excess <= 0) {

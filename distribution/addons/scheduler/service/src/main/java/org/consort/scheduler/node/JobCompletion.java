@@ -7,7 +7,7 @@ import org.consort.database.RowEvent;
 import org.consort.database.WatchListener;
 import org.consort.scheduler.Job;
 
-/** Completes a future when a job has finished. Watches the job's row. */
+/** Watches a job's row, and completes a future when the job has finished. */
 final class JobCompletion implements WatchListener {
 
     private final JobTable table;
@@ -32,12 +32,15 @@ final class JobCompletion implements WatchListener {
         failWith(table.job(id).thenAccept(this::completeIfFinished));
     }
 
-    /** If the step fails, so does the future: nothing else may ever complete it. */
+    /** Fails the job's future if the given step fails, because nothing else might ever complete that future. */
     void failWith(CompletableFuture<?> step) {
         step.handle((value, error) -> error != null && end.completeExceptionally(error));
     }
 
-    /** Checks the current state of the job. If it was forgotten, its result is no longer known. */
+    /**
+     * Completes the future if the job has finished. If the job has been removed, its result is no longer known, so the
+     * future fails.
+     */
     void completeIfFinished(Optional<Job> now) {
         if (now.isEmpty()) {
             end.completeExceptionally(JobTable.missing(id));

@@ -32,7 +32,10 @@ import org.consort.scheduler.process.ExitStatus;
  */
 final class JobLifecycle {
 
-    /** Placeholder for the revision of the log entry that will write the job, which is not known before. */
+    /**
+     * A placeholder for the revision of the log entry that will write the job, because that revision is not known in
+     * advance.
+     */
     private static final long THIS_ENTRY = 0;
 
     private JobLifecycle() {}
@@ -42,7 +45,7 @@ final class JobLifecycle {
                 spec, THIS_ENTRY, QUEUED, Optional.empty(), now, Optional.empty(), OptionalInt.empty(), "", List.of());
     }
 
-    /** Returns the job as written by the log entry of this revision. */
+    /** Returns the job with its revision placeholders replaced by the revision of the log entry that wrote it. */
     static Job written(Job job, long revision) {
         Optional<Attempt> attempt = job.attempt()
                 .map(last ->
@@ -51,17 +54,17 @@ final class JobLifecycle {
                 job, job.index() == THIS_ENTRY ? revision : job.index(), attempt, job.detail(), job.archives());
     }
 
-    /** A member has taken the job. */
+    /** Returns the job after a member has taken it and begun a new attempt. */
     static Job begun(Job job, MemberId by, Instant now) {
         return begun(job, by, Map.of(by, 1), now);
     }
 
-    /** The same with slots on several members. */
+    /** Returns the job after a member has begun a new attempt with slots on several members. */
     static Job begun(Job job, MemberId by, Map<MemberId, Integer> slots, Instant now) {
         return with(job, RUNNING, new Attempt(usedAttempts(job) + 1, by, THIS_ENTRY, now, false, slots, false), "");
     }
 
-    /** The command and all its processes have ended. */
+    /** Returns the job after its command and all its processes have ended. */
     static Job ended(Job job, ExitStatus status, Instant now) {
         if (isCancelled(job)) {
             return finished(job, CANCELLED, ExitStatus.because("cancelled while running"), now);
@@ -71,17 +74,18 @@ final class JobLifecycle {
     }
 
     /**
-     * Its member has left. It is unknown how far the job got, so it is started again only if its submitter has allowed
-     * that.
+     * Returns the job after its member has left the group. It is unknown how far the job got, so it is queued again
+     * only if its submitter has allowed another attempt.
      */
     static Job orphaned(Job job, Instant now) {
         return interrupted(job, "member " + job.attempt().orElseThrow().member().name() + " left the group", now);
     }
 
     /**
-     * Its member was missing when the group began to work again, and may have been stopped on purpose. A job that may
-     * run twice is queued again, without using up an attempt. Any other has to wait for that member, which knows how it
-     * has ended.
+     * Returns the job after its member was found missing when the group became active again. The member may have been
+     * stopped on purpose. A job that may run more than once is queued again, without using up an attempt. For any other
+     * job the result is empty: the job must wait for that member, because only that member can report how the attempt
+     * ended.
      */
     static Optional<Job> missed(Job job, Instant now) {
         String why = "member " + job.attempt().orElseThrow().member().name() + " has not returned with the group";
@@ -100,14 +104,17 @@ final class JobLifecycle {
                 : finished(job, LOST, ExitStatus.because(why), now);
     }
 
-    /** Its member was stopped on purpose. That costs no attempt, but a job that must run at most once is lost. */
+    /**
+     * Returns the job after its member was stopped on purpose. This does not use up an attempt, but a job that must run
+     * at most once becomes LOST.
+     */
     static Job handedOver(Job job, String cause, Instant now) {
         return job.spec().attempts() > 1 || job.spec().checkpoint().isPresent()
                 ? returned(job, cause, now)
                 : interrupted(job, cause, now);
     }
 
-    /** Its member gives it back, without using up an attempt. */
+    /** Returns the job after its member has put it back in the queue, without using up an attempt. */
     static Job returned(Job job, String why, Instant now) {
         Attempt last = job.attempt().orElseThrow();
         return last.cancelled()
@@ -116,8 +123,8 @@ final class JobLifecycle {
     }
 
     /**
-     * The job was cancelled: a queued job ends at once, a running one soon. A finished one is only marked, so that its
-     * files are deleted.
+     * Returns the job after a request to cancel it. A queued job ends immediately, and a running job is marked so that
+     * its member kills it. A finished job is also only marked, so that its files are deleted.
      */
     static Job cancelled(Job job, Instant now) {
         if (job.state() == QUEUED) {
@@ -128,12 +135,12 @@ final class JobLifecycle {
         return inSameState(job, job.index(), attempt, detail, job.archives());
     }
 
-    /** Adds to what a job's state says. */
+    /** Returns the job with a note appended to its detail. */
     static Job noted(Job job, String note) {
         return described(job, join(job.detail(), note), job.archives());
     }
 
-    /** The same job with another description. */
+    /** Returns the job in the same state, with the given detail and archives. */
     static Job described(Job job, String detail, List<Job.Archive> archives) {
         return inSameState(job, job.index(), job.attempt(), detail, archives);
     }
@@ -147,9 +154,9 @@ final class JobLifecycle {
     }
 
     /**
-     * Whether a member that was in the group at this log index has left it. That is so if a later view does not have
-     * the member, or if a view has a later incarnation of its node. An earlier view without the member proves nothing,
-     * because the member may have joined since.
+     * Returns true if a member that was in the group at the given log index has since left. That is the case if a later
+     * view does not contain the member, or if any view contains a later incarnation of its node. An earlier view
+     * without the member proves nothing, because the member may have joined after that view.
      */
     static boolean hasLeft(MemberId member, long index, View view) {
         boolean isBack = view.member(member.name())
@@ -166,7 +173,10 @@ final class JobLifecycle {
         return job.state() == RUNNING && job.attempt().orElseThrow().token() == token;
     }
 
-    /** How many slots a job occupies at a node. An attempt can outlast an incarnation. */
+    /**
+     * Returns how many slots a job occupies at a node. The node is matched by name, because an attempt can outlast an
+     * incarnation.
+     */
     static int slotsAt(Job job, String node) {
         return job.state() != RUNNING
                 ? 0
@@ -176,7 +186,7 @@ final class JobLifecycle {
                         .sum();
     }
 
-    /** Joins two parts of a job's detail, which may be empty. */
+    /** Joins two parts of a job's detail, either of which may be empty. */
     static String join(String first, String second) {
         return first.isEmpty() || second.isEmpty() ? first + second : first + "; " + second;
     }

@@ -13,15 +13,21 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.scheduler.node.OfferTable.Offers;
 import org.consort.spi.MalformedException;
 
-/** What the tables of archives and offers say about a job, in this member's replica. Thread-safe. */
+/**
+ * Derives information about a job's progress from the tables of archives and offers in this member's replica.
+ * Thread-safe.
+ */
 record JobProgress(Group group, JobTable table) {
 
-    /** What a job needs of a member. */
+    /** Returns the requirements that a member must meet to run the job. */
     Needs needs(Job job) {
         return Needs.of(job.spec(), table.checkpoints().knownOrEmpty(job.id()));
     }
 
-    /** What a queued job lacks, other than free slots and the jobs that it depends on. */
+    /**
+     * Returns what prevents a queued job from starting, if anything, other than a lack of free slots and the jobs that
+     * it depends on.
+     */
     Optional<String> obstacle(Job job, Offers offers) {
         try {
             return obstacle(job, table.checkpoints().known(job.id()), offers);
@@ -35,7 +41,10 @@ record JobProgress(Group group, JobTable table) {
                 .or(() -> row.obstacle(offers.members(), JobLifecycle.usedAttempts(job) + 1));
     }
 
-    /** Why this node does not trust a job. */
+    /**
+     * Returns the reason why this node holds a job back as untrusted; empty if the job and its files have valid
+     * signatures.
+     */
     Optional<String> hold(Job job) {
         String why = " not signed with any of this node's secrets, and a stranger may have written ";
         if (!table.signatures().trusts(job.spec())) {
@@ -46,7 +55,10 @@ record JobProgress(Group group, JobTable table) {
                 : Optional.of("held: its files are" + why + "them. Cancel the job, and submit it with a new id");
     }
 
-    /** Adds the archives to a job, and what it waits for or has resumed from. */
+    /**
+     * Returns the job with its archives added, and with a detail that says what it waits for or which checkpoint it has
+     * resumed from.
+     */
     Job describe(Job job) {
         return describe(job, offers());
     }
@@ -59,7 +71,8 @@ record JobProgress(Group group, JobTable table) {
             archives =
                     row.committed().stream().map(each -> describe(each, offers)).toList();
             if (job.state() == Job.State.QUEUED) {
-                // In an unprotected group, a member either runs no jobs or needs no signatures.
+                // Report missing signatures only in a protected group. In an unprotected group, a member either runs no
+                // jobs or requires no signatures.
                 note = hold(job)
                         .filter(any -> group.admin().security().isProtected())
                         .orElseGet(() -> JobLifecycle.join(
@@ -92,7 +105,7 @@ record JobProgress(Group group, JobTable table) {
                 holders);
     }
 
-    /** The time since the last checkpoint of a running job, or since its start if that is later. */
+    /** Returns the time since the last checkpoint of a running job, or since the job's start if that is later. */
     double checkpointAgeSeconds(Job job) {
         Instant since = job.attempt().orElseThrow().started();
         try {
@@ -100,7 +113,7 @@ record JobProgress(Group group, JobTable table) {
                 since = archive.written().isAfter(since) ? archive.written() : since;
             }
         } catch (NotExecutedException isRejoining) {
-            // The start is the best that this member knows now.
+            // This member is rejoining and cannot read the checkpoints, so fall back to the start time.
         }
         return Duration.between(since, Instant.now()).toMillis() / 1000.0;
     }

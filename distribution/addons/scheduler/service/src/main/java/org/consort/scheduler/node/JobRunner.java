@@ -46,13 +46,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs jobs at this member. Whenever something has changed, it checks all jobs and requests the next transition of each
- * that needs one: it takes queued jobs while it has free slots, records the results of its own jobs, and handles jobs
- * whose member has left. All members see the same jobs and may request the same transition; the table carries it out
- * once.
+ * Runs jobs at this member. Whenever something has changed, it checks all jobs and requests the next state transition
+ * of each job that needs one. It takes queued jobs while it has free slots, records the results of its own jobs, and
+ * handles jobs whose member has left. All members see the same jobs and may request the same transition, but the table
+ * executes each transition only once.
  *
- * <p>All decisions are made on one dedicated thread. Apart from the attempts that run here, the fields are only a cache
- * of the table.
+ * <p>All decisions are made on one dedicated thread. Apart from the attempts that run at this member, the fields are
+ * only a cache of the table.
  */
 final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
@@ -61,7 +61,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             + " so any user of this machine could run commands on this node. Protect the group (docs/operations/security-levels.md),"
             + " or set 'unprotected = true' in the scheduler's configuration";
 
-    /** Interval of the checks that repeat requests which were refused because the group was busy or blocked. */
+    /**
+     * The interval of the periodic checks, which retry the requests that were refused because the group was busy or
+     * blocked.
+     */
     private static final long POLL_MILLIS = 1000;
 
     private static final long CLOSE_SECONDS = 5;
@@ -84,23 +87,26 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final JobBoard board = new JobBoard(this::hasFiles);
     private final Map<String, JobSlot> slots = new ConcurrentHashMap<>();
 
-    /** Revisions of jobs for which a transition was requested. There is at most one request for each. */
+    /** The job revisions for which a transition has been requested. At most one request is made for each revision. */
     private final Set<Long> asked = new HashSet<>();
 
-    /** Attempts that the group may have given to this member without its knowledge. Their commands have not run. */
+    /**
+     * The attempts that this member has requested with an unknown outcome, so that the group may have assigned them to
+     * this member. Their commands have not run.
+     */
     private final Map<String, Job.Attempt> unanswered = new HashMap<>();
 
-    /** The ids of the queued jobs that this member would have taken, if they had valid signatures. */
+    /** The ids of the queued jobs that this member would have taken if the jobs had valid signatures. */
     private final Set<String> held = new ConcurrentSkipListSet<>();
 
-    /** Jobs whose folder may have an outcome that the group lacks. */
+    /** The ids of the jobs whose folder may contain an attempt's result that the group has not recorded yet. */
     private final Set<String> unreported;
 
     private long activeNanos = System.nanoTime();
     private long inViewNanos = System.nanoTime();
     private volatile boolean refused;
 
-    /** The offer that is being written. */
+    /** This member's offer that is currently being written to the table, if any. */
     private Optional<Offer> offering = Optional.empty();
 
     JobRunner(JobSlot.Context context, Capacity capacity) throws IOException {
@@ -124,7 +130,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         stopBeforeLeaving();
     }
 
-    /** Other members start this member's jobs again as soon as it has left. */
+    /**
+     * Delays leaving the group until this member's jobs are handed over, because other members restart those jobs as
+     * soon as this member has left.
+     */
     private void stopBeforeLeaving() {
         try {
             departure.done().thenRun(group.delayLeave(this::handOver)::close);
@@ -134,9 +143,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Takes no more jobs, and has those that use this member continue elsewhere. They have half of the time to exit,
-     * and the rest is for their last checkpoints. Returns what is still to be done. Any thread may call this, again and
-     * again.
+     * Stops taking jobs, and moves the jobs that use this member to other members. The jobs get half of the time limit
+     * to exit, and the rest is for saving their last checkpoints. Returns a description of what is still to be done, or
+     * empty when the hand-over is complete. May be called repeatedly, from any thread.
      */
     Optional<String> handOver(Duration limit) {
         if (departure.begin(limit)) {
@@ -146,7 +155,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return departure.progress();
     }
 
-    /** If the table can't be read, a job is kept. */
+    /**
+     * Returns true if the job has archives. Also returns true if the table cannot be read, so that the job is not
+     * removed from the history.
+     */
     private boolean hasFiles(String id) {
         try {
             return table.checkpoints().has(id);
@@ -156,8 +168,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * For each job with checkpoints that runs here, the seconds since its last one, or since its start if that is
-     * later. Any thread.
+     * Returns, for each job with a checkpoint policy that runs at this member, the seconds since its last checkpoint,
+     * or since its start if that is later. May be called from any thread.
      */
     Map<String, Double> checkpointAges() {
         return slots.values().stream()
@@ -166,7 +178,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 .collect(Collectors.toMap(Job::id, progress::checkpointAgeSeconds, (one, other) -> one));
     }
 
-    /** Changes how many jobs run at once. Running jobs continue. */
+    /** Applies new settings, such as how many jobs may run at the same time. Running jobs continue. */
     void resize(Capacity other) {
         table.signatures().allowUnsigned(other.unprotected());
         capacity = other;
@@ -193,7 +205,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     @Override
     public void onView(View view) {
         thread.execute(() -> {
-            // A job that was refused may have waited for this view.
+            // Reconsider the queued jobs, because a job that was refused earlier may be allowed to start in the new
+            // view.
             board.in(QUEUED).forEach(queued -> asked.remove(queued.revision()));
             wake();
         });
@@ -207,7 +220,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         wake();
     }
 
-    /** Passes a request to the {@link RemoteShellServer}, if its sender may have commands run here. */
+    /**
+     * Passes a request to the {@link RemoteShellServer} if its sender is allowed to run commands at this member, and
+     * rejects it otherwise.
+     */
     void receive(DirectMessage request) {
         if (!group.spi().isOperator(request.sender().name())) {
             request.reject("'" + request.sender().name() + "' is not in its security.operators");
@@ -221,7 +237,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** Has all jobs checked soon. */
+    /** Schedules a check of all jobs, unless one is already scheduled. */
     void wake() {
         if (awake.compareAndSet(false, true)) {
             thread.execute(() -> {
@@ -231,7 +247,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 } catch (NotExecutedException e) {
                     LOG.debug("group={} the database can't be read now; the next check tries again", group.name(), e);
                 } catch (RuntimeException e) {
-                    // The next check tries again. The jobs are safe in the table.
+                    // It is safe to log and continue: the next check tries again, and the jobs are stored in the table.
                     LOG.error("group={} the scheduler failed to process its jobs", group.name(), e);
                 }
             });
@@ -258,7 +274,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         absences.beginRound(capacity.absence());
         if (state == Group.State.LEFT
                 || nowNanos - inViewNanos > capacity.absence().toNanos()) {
-            // The group continues without this member, and may run its jobs elsewhere.
+            // Kill the local jobs, because the group continues without this member and may run those jobs elsewhere.
             slots.values().forEach(slot -> slot.kill("member " + name + " left the group"));
             shell.clear();
         }
@@ -293,7 +309,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** Whether a slot is free again: the result of its job is in the table, or the job is no longer this member's. */
+    /**
+     * Returns true if a slot can be freed, because its job's result is in the table or the job no longer belongs to
+     * this member. Kills the processes of such a slot first.
+     */
     private boolean isOver(String id, JobSlot slot) {
         if (board.get(id).filter(slot::isOpenIn).isPresent()) {
             return false;
@@ -308,8 +327,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Records the outcome of an attempt that the group has given up, unless a later one has begun. Returns whether
-     * nothing is left to do.
+     * Records the result of an attempt that the group has already abandoned, unless a later attempt has begun. Returns
+     * true if nothing is left to report for the job.
      */
     private boolean reportLate(String id) {
         if (slots.containsKey(id)
@@ -326,7 +345,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return next.isEmpty();
     }
 
-    /** An attempt belongs to a node, because it can outlast an incarnation. */
+    /**
+     * Returns true if the job's last attempt belongs to this node. Nodes are compared by name, because an attempt can
+     * outlast an incarnation.
+     */
     private boolean isOurs(Job job) {
         return job.attempt().filter(last -> last.member().name().equals(name)).isPresent();
     }
@@ -358,8 +380,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * The end of an attempt of this node that has no slot: one of an earlier scheduler, or one whose request got no
-     * answer.
+     * Returns the result of an attempt that the table assigns to this node, but that has no slot here. Either an
+     * earlier scheduler on this node ran the attempt, or the request to take the job had an unknown outcome.
      */
     private AttemptResult endOf(Job job) {
         Job.Attempt attempt = job.attempt().orElseThrow();
@@ -385,8 +407,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Everybody who can join the group can have commands run by its members. At the level {@code none}, that is each
-     * user of this machine.
+     * Refuses to run jobs in an unprotected group, unless the settings allow it. Anyone who can join the group can run
+     * commands on its members, and at security level {@code none}, every user of this machine can join.
      */
     private void refuseIfUnprotected(boolean isProtected) {
         boolean isOpen = capacity.slots() > 0 && !capacity.unprotected() && !isProtected;
@@ -396,12 +418,15 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         refused = isOpen;
     }
 
-    /** Why this node runs no jobs although it has slots. Any thread. */
+    /** Returns the reason why this node runs no jobs although it has slots, if any. May be called from any thread. */
     Optional<String> refusal() {
         return refused ? Optional.of(UNPROTECTED) : Optional.empty();
     }
 
-    /** Says which jobs this node does not run, because it can't verify their signatures. Any thread. */
+    /**
+     * Returns a message that lists the jobs that this node does not run because it cannot verify their signatures. May
+     * be called from any thread.
+     */
     Optional<String> heldJobs() {
         List<String> ids = held.stream().limit(NAMED_JOBS).toList();
         return ids.isEmpty()
@@ -411,8 +436,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Gives the free slots to the oldest jobs that may run here. A job with several ranks reserves them as they become
-     * free, so that later jobs can't starve it. All members prefer the same job, so reservations can't deadlock.
+     * Gives the free slots to the oldest jobs that may run at this member. A job with several ranks reserves slots as
+     * they become free, so that later jobs cannot starve it. All members prefer the same job, so reservations cannot
+     * deadlock.
      */
     private void startJobs(Member self) {
         declines.beginRound();
@@ -445,7 +471,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** A job with several ranks counts once the table shows it as running. Until then, its slots are only reserved. */
+    /**
+     * Returns the number of slots in use. A job with several ranks counts only once the table shows it as running;
+     * until then, its slots are merely reserved.
+     */
     private int usedSlots() {
         long single = slots.values().stream()
                 .filter(slot -> slot.job().spec().ranks() == 1)
@@ -462,7 +491,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return board.get(offer.job()).map(offer::reservedFor).orElse(0);
     }
 
-    /** Takes the job once it has enough slots. Only an operator can, because the others have to run its commands. */
+    /**
+     * Reserves slots for a job with several ranks, and takes the job once the members have reserved enough slots. Only
+     * an operator may take such a job, because the other members must run the commands that it sends.
+     */
     private void reserve(VersionedJob queued, Member self, Offers offers) {
         shell.expect(queued);
         Map<MemberId, Integer> placement = offers.place(queued, self.id());
@@ -484,7 +516,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 thread);
     }
 
-    /** Whether all jobs that this one depends on have succeeded. Skips it if one never will. */
+    /**
+     * Returns true if all jobs that the given job depends on have succeeded. If one of them never will, marks the given
+     * job as skipped.
+     */
     private boolean checkDependencies(VersionedJob queued) {
         Job job = queued.job();
         for (String id : job.spec().after()) {
@@ -505,7 +540,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return !slots.containsKey(queued.id()) && !asked.contains(queued.revision());
     }
 
-    /** Other members run the files of a checkpoint, so only an operator may write one. */
+    /**
+     * Returns true if this member may run the job. A single-rank job with checkpoints may run only at an operator,
+     * because other members later execute the files in its checkpoints.
+     */
     private boolean mayRun(VersionedJob queued, Member self, Offers offers) {
         JobSpec spec = queued.job().spec();
         return spec.target().allows(self)
@@ -528,7 +566,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         return isTrusted;
     }
 
-    /** A job that this member refuses stays queued, since the setting is local. */
+    /**
+     * Returns true if the job was submitted by an operator and may be started. A job that this member refuses stays
+     * queued, because the list of operators is a local setting and other members may accept the job.
+     */
     private boolean isAuthorized(VersionedJob queued, View view) {
         Optional<String> refusal = refusal(queued.job(), view);
         if (refusal.isPresent() && table.isLatest(queued)) {
@@ -555,8 +596,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Requests the job, and starts it when it is assigned to this member. The first member to request it gets it. The
-     * new revision of the job is the fencing token of the attempt.
+     * Requests the job, and starts it if the group assigns it to this member. The first member to request a job gets
+     * it. The job's new revision is the fencing token of the attempt.
      */
     private void take(VersionedJob queued, Map<MemberId, Integer> placement, Transaction.Builder conditions) {
         MemberId self = placement.keySet().stream()
@@ -575,7 +616,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                                     unanswered.put(queued.id(), mine.attempt().orElseThrow());
                                 }
                                 if (mine.spec().ranks() > 1) {
-                                    // An offer may have changed, rather than the job.
+                                    // Allow another request for the same revision, because the conflict may have been
+                                    // caused by a changed offer rather than a changed job.
                                     asked.remove(queued.revision());
                                 }
                             } else if (slots.get(queued.id()) == slot) {
@@ -618,7 +660,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 .thenAcceptAsync(
                         reply -> {
                             if (reply.isRejected(DatabaseError.QUOTA)) {
-                                // The result is more important than the output, so it is written without.
+                                // The database is full. The result is more important than the output, so write the
+                                // result without the output.
                                 LOG.warn(
                                         "group={} job={} its output is not kept: {}",
                                         group.name(),
@@ -639,8 +682,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Requests a transition of a job, once for each of its revisions. A request that was refused for lack of space or
-     * members is repeated.
+     * Requests a state transition of a job, at most once for each revision of the job. If the request is refused, for
+     * example because the group is busy or blocked, a later check may request it again.
      */
     private CompletableFuture<Outcome<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
         return change(was, next, output, Transaction.builder());
@@ -663,26 +706,29 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                         thread);
     }
 
-    /** Whether the job has a new revision now, written by this member or by another that was faster. */
+    /**
+     * Returns true if the reply means that the job now has a new revision, written either by this member or by another
+     * member that was faster.
+     */
     private static boolean isAnswered(Outcome<CommitResult> reply) {
         return reply.isDone() || reply.isRejected(DatabaseError.CONFLICT);
     }
 
-    /** Returns the output so far of a job that runs at this member. Any thread. */
+    /** Returns the output so far of a job that runs at this member. May be called from any thread. */
     Optional<JobOutput> output(String id) {
         return Optional.ofNullable(slots.get(id)).flatMap(JobSlot::output);
     }
 
     /**
-     * Hands the jobs over, if that takes only seconds. If the group refuses the reports, the next scheduler at this
-     * node makes them.
+     * Hands the jobs over, but waits only a few seconds. If the group does not accept their results, the next scheduler
+     * on this node reports them.
      */
     void handOverQuickly() {
         handOver(Duration.ofSeconds(CLOSE_SECONDS));
         Blocking.awaitUninterruptibly(departure.done(), TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
     }
 
-    /** Kills the jobs that are left, and reports that. */
+    /** Kills the remaining jobs, and records in the table that they were stopped. */
     @Override
     public void close() {
         shutDown(thread);
@@ -708,7 +754,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         }
     }
 
-    /** Reads the table, because the board may lack the last jobs that this member has taken. */
+    /**
+     * Records that the jobs of this member were stopped. It reads the table instead of the board, because the board may
+     * lack the jobs that this member has taken most recently.
+     */
     private void reportStopped() {
         try {
             slots.forEach((id, slot) -> table.known(id)

@@ -35,7 +35,7 @@ final class JobSlot {
     private static final Logger LOG = LoggerFactory.getLogger(JobSlot.class);
     private static final String CANCELLED = "cancelled";
 
-    /** What the attempts of a member share. */
+    /** The objects that all attempts at a member share. */
     record Context(
             Group group,
             JobTable table,
@@ -52,14 +52,17 @@ final class JobSlot {
     /** The first reason why the command must end, or must not start. */
     private final CompletableFuture<Stop> stop = new CompletableFuture<>();
 
-    /** A lost member also voids an exit code. */
+    /**
+     * Completes with a reason if the attempt loses one of its members. The command's exit code is then not used as the
+     * job's result.
+     */
     private final CompletableFuture<String> fault = new CompletableFuture<>();
 
     private final CompletableFuture<CommandProcess> process = new CompletableFuture<>();
     private final CompletableFuture<AttemptResult> result = new CompletableFuture<>();
     private final long createdNanos = System.nanoTime();
 
-    /** When the attempt's processes are killed, counted from {@link #createdNanos}. */
+    /** The time at which the attempt's processes are killed, relative to {@link #createdNanos}. */
     private final AtomicLong killAfterNanos = new AtomicLong(Long.MAX_VALUE);
 
     private volatile Optional<AttemptResult> known = Optional.empty();
@@ -75,7 +78,10 @@ final class JobSlot {
         return job;
     }
 
-    /** Starts the attempt. Completes when its processes have ended, and its files are saved. */
+    /**
+     * Starts the attempt. The returned future completes when the attempt's processes have ended and its files are
+     * saved.
+     */
     CompletableFuture<AttemptResult> begin(long token) {
         job = JobLifecycle.written(job, token);
         hasBegun = true;
@@ -130,7 +136,10 @@ final class JobSlot {
         }
     }
 
-    /** Returns when all processes of the attempt have ended. */
+    /**
+     * Supervises the running command and saves its checkpoints. Returns the exit status when all processes of the
+     * attempt have ended.
+     */
     private ExitStatus follow(AttemptFiles files, Optional<RemoteShellClient> ranks) throws InterruptedException {
         CommandProcess command = Blocking.join(process);
         context.disk().add(command);
@@ -145,7 +154,10 @@ final class JobSlot {
         return Blocking.join(command.ended());
     }
 
-    /** Each step is remembered, because the node may stop during the next. */
+    /**
+     * Determines the attempt's result and saves its files. The result is written to disk after each step, because the
+     * node may stop during the next step.
+     */
     private AttemptResult finish(AttemptFiles files, ExitStatus status) throws InterruptedException {
         AttemptResult ended = classify(status, files.origin());
         if (status.why().equals(CANCELLED)) {
@@ -171,7 +183,10 @@ final class JobSlot {
         return latest;
     }
 
-    /** After SIGTERM, an exit code says nothing: many programs exit with 0 then. */
+    /**
+     * Determines why the attempt has ended. After SIGTERM, the exit code is not a sign of success, because many
+     * programs then exit with 0.
+     */
     private AttemptResult classify(ExitStatus status, String origin) {
         boolean isHandedOver = stop.isDone()
                 && Blocking.join(stop).cause() == Cause.HAND_OVER
@@ -194,15 +209,15 @@ final class JobSlot {
         stop(new Stop(Cause.HAND_OVER, "member " + member + " was stopped", grace));
     }
 
-    /** Ends the attempt because it has lost a member. */
+    /** Ends the attempt because one of its members was lost. */
     void interrupt(String why) {
         fault.complete(why);
         stop(new Stop(Cause.FAULT, why, CommandProcess.GRACE));
     }
 
     /**
-     * Ends the attempt without SIGTERM. Another may be running, whose files on shared storage a last checkpoint would
-     * overwrite.
+     * Kills the attempt without sending SIGTERM first. Another attempt may already be running, and a last checkpoint
+     * written on SIGTERM would overwrite that attempt's files on shared storage.
      */
     void kill(String why) {
         fault.complete(why);
@@ -224,34 +239,38 @@ final class JobSlot {
         return process.isDone() ? Optional.of(Blocking.join(process)) : Optional.empty();
     }
 
-    /** Whether this version of the job has this attempt ahead of it, or is running it. */
+    /**
+     * Returns true if this attempt has not ended in the given version of the job, because that version either precedes
+     * the attempt or shows it as running.
+     */
     boolean isOpenIn(VersionedJob known) {
         long token = job.attempt().orElseThrow().token();
         return !hasBegun || known.revision() < token || JobLifecycle.isRunning(known.job(), token);
     }
 
-    /** Whether it has nothing more to run or to save. */
+    /** Returns true if this slot has nothing more to run or to save. */
     boolean isIdle() {
         return !hasBegun || result.isDone();
     }
 
-    /** Whether the group has given the job to this slot. */
+    /** Returns true if the group has assigned the job to this slot. */
     boolean hasBegun() {
         return hasBegun;
     }
 
-    /** Whether any process of the command is running here. */
+    /** Returns true if any process of the command is running at this member. */
     boolean hasProcesses() {
         return running().filter(command -> !command.ended().isDone()).isPresent();
     }
 
-    /** Empty until the attempt has ended. */
+    /** Returns the attempt's result, which is empty until the attempt has ended. */
     Optional<AttemptResult> result() {
         return result.isDone() ? Optional.of(Blocking.join(result)) : Optional.empty();
     }
 
     /**
-     * The outcome as far as it is known, while the files may still be being saved. Empty until the command has ended.
+     * Returns the attempt's result as far as it is known, even if its files are still being saved. Empty until the
+     * command has ended.
      */
     Optional<AttemptResult> outcomeSoFar() {
         return result().or(() -> known);

@@ -42,17 +42,18 @@ import org.slf4j.LoggerFactory;
 /**
  * The jobs of a group, as rows of its replicated database.
  *
- * <p>Each change is one entry of the group's log, under the condition that the job has not changed since the change was
- * decided. So only one of the members that want to take a job gets it, and each attempt ends once, even if some members
- * were partitioned or paused, or are late.
+ * <p>Each change is one entry in the group's log, and is conditional on the job being unchanged since the member
+ * decided on the change. Therefore only one of the members that try to take a job gets it, and each attempt ends
+ * exactly once, even if some members were partitioned or paused, or lag behind.
  */
 final class JobTable {
 
     static final String JOBS = "scheduler.jobs";
     static final String OUTPUT = "scheduler.output";
     /**
-     * The digest of each job that may still be started. Only its submitter writes this row, whereas any member may
-     * rewrite the job. Also has the {@link AttemptRows} and the {@link SignatureRows}.
+     * The table with the digest of each job that may still be started. Only a job's submitter writes the digest row,
+     * whereas any member may rewrite the job's own row. The table also contains the {@link AttemptRows} and the
+     * {@link SignatureRows}.
      */
     static final String SUBMISSIONS = "scheduler.submissions";
 
@@ -109,7 +110,7 @@ final class JobTable {
                 });
     }
 
-    /** The revision of the last write to the database at this member. */
+    /** Returns the revision of the last database write that this member has applied. */
     long revision() {
         return database.revision();
     }
@@ -119,8 +120,8 @@ final class JobTable {
     }
 
     /**
-     * Who has submitted exactly this job, as the log records it. Empty if nobody has, or if it must not be started
-     * again.
+     * Returns the member that submitted exactly this job specification, as recorded in the log. Returns empty if no
+     * member has submitted it, or if the job must not be started again.
      */
     Optional<MemberId> submitter(JobSpec spec) {
         return database.get(SUBMISSIONS, Key.of(spec.id()))
@@ -128,21 +129,21 @@ final class JobTable {
                 .flatMap(Row::writer);
     }
 
-    /** Whether this member's replica has no later version of a job. */
+    /** Returns true if the given version is the job's latest version in this member's replica. */
     boolean isLatest(VersionedJob job) {
         return database.get(JOBS, Key.of(job.id()))
                 .filter(row -> row.revision() == job.revision())
                 .isPresent();
     }
 
-    /** A job in this member's replica, if it {@linkplain #awaitsReport(Row) awaits a report}. */
+    /** Returns a job from this member's replica, if the job {@linkplain #awaitsReport(Row) awaits a report}. */
     Optional<VersionedJob> awaitingReport(String id) {
         return database.get(JOBS, Key.of(id)).filter(JobTable::awaitsReport).flatMap(JobTable::version);
     }
 
     /**
-     * Whether another node has ended a job's last attempt, so that its own member may still have its outcome and its
-     * last files.
+     * Returns true if a job's last attempt was ended by a node other than the node that ran it. The node that ran the
+     * attempt may then still have its result and its last files to report.
      */
     static boolean awaitsReport(Row row) {
         return version(row)
@@ -161,13 +162,16 @@ final class JobTable {
     }
 
     /**
-     * Adds a job to the queue, unless it exists. Signs it in both cases, so a repeated submission releases a held job.
+     * Adds a job to the queue, unless the job already exists. Signs the job in both cases, so that resubmitting
+     * releases a job that was held for lack of a valid signature.
      */
     CompletableFuture<Job> submit(JobSpec spec) {
         return submit(spec, Optional.empty());
     }
 
-    /** The same with an input, whose upload was {@linkplain #beginUpload announced}. */
+    /**
+     * Adds a job to the queue with an optional input, whose upload must have been {@linkplain #beginUpload announced}.
+     */
     CompletableFuture<Job> submit(JobSpec spec, Optional<Manifest> input) {
         return transact(session -> {
             Optional<Job> there = job(session, spec.id());
@@ -208,8 +212,8 @@ final class JobTable {
     }
 
     /**
-     * Has the members keep an input that has no job yet, for some time or until {@link #endUpload}. Returns the token
-     * for its archive.
+     * Announces the upload of an input, so that the members keep its archive although the job does not exist yet. The
+     * announcement lasts for the given time or until {@link #endUpload}. Returns the token for the archive.
      */
     CompletableFuture<Long> beginUpload(String id, Duration longest) {
         Transaction announcement = Transaction.builder()
@@ -220,7 +224,7 @@ final class JobTable {
                 .thenApply(reply -> DatabaseOutcomes.orThrow(reply).revision());
     }
 
-    /** If this fails, the announcement expires. */
+    /** Removes the announcement of an upload. A failure is harmless, because the announcement expires anyway. */
     void endUpload(String id, long token) {
         Key key = AttemptRows.upload(id);
         database.submit(Transaction.builder()
@@ -230,8 +234,8 @@ final class JobTable {
     }
 
     /**
-     * A job that this one depends on has to exist. If it has finished, it is written again: a member that does not know
-     * of the new job yet then can't delete it.
+     * Checks that a dependency of a new job exists, and protects it from removal. A finished dependency is rewritten to
+     * change its revision, so that a member that has not seen the new job yet cannot delete the dependency.
      */
     private static void hold(TransactionContext session, String id) {
         Job before = job(session, id).orElseThrow(() -> missing(id));
@@ -240,7 +244,10 @@ final class JobTable {
         }
     }
 
-    /** Half of the table is reserved for updates of existing jobs. */
+    /**
+     * Rejects a submission if there are too many jobs or the table is half full. The other half is reserved for updates
+     * of existing jobs.
+     */
     private void refuseIfFull() {
         TableInfo info = database.tables().get(JOBS);
         if (info != null && (info.rows() >= MAX_JOBS || info.bytes() > info.quotaBytes() / 2)) {
@@ -251,7 +258,10 @@ final class JobTable {
         }
     }
 
-    /** Applies a transition to the current state of a job. If the job is finished then, its archives are deleted. */
+    /**
+     * Applies a transition to the current state of a job. If the job is in a final state afterwards, its archives are
+     * deleted.
+     */
     CompletableFuture<Job> change(String id, UnaryOperator<Job> step) {
         return transact(session -> {
             Job job = job(session, id).orElseThrow(() -> missing(id));
@@ -271,7 +281,10 @@ final class JobTable {
         return replace(was, next, output, Transaction.builder());
     }
 
-    /** The same, in a transaction that has more conditions. */
+    /**
+     * Writes the next state of a job, if the job has not changed, in a transaction that already has other conditions or
+     * writes.
+     */
     CompletableFuture<Outcome<CommitResult>> replace(
             VersionedJob was, Job next, Optional<JobOutput> output, Transaction.Builder all) {
         Key key = Key.of(was.id());
@@ -289,8 +302,8 @@ final class JobTable {
     }
 
     /**
-     * Begins the transaction that records the end of an attempt, with the archives that the job keeps. A success needs
-     * only its result.
+     * Begins the transaction that records the end of an attempt, by adding the writes for the archives that the job
+     * keeps. A job that has succeeded keeps only its result.
      */
     Transaction.Builder keepFiles(Job next, AttemptResult how, List<Member> members) {
         Transaction.Builder all = Transaction.builder();
@@ -305,13 +318,14 @@ final class JobTable {
             signatures.sign(all, archive);
         }
         CheckpointRow kept = next.state() == Job.State.SUCCEEDED && how.isSaved() ? row.onlyResult() : row;
-        // A row keeps the job from expiring, and so a result that is not saved from being deleted.
+        // If the result is not saved, write a row even without archives. The row keeps the job from expiring, and
+        // thereby keeps its directory from being deleted.
         return kept.committed().isEmpty() && how.isSaved()
                 ? all.delete(CheckpointTable.NAME, Key.of(next.id()))
                 : all.put(CheckpointTable.NAME, Key.of(next.id()), kept.write());
     }
 
-    /** Deletes jobs, if they have not changed. */
+    /** Deletes jobs, provided that none of them has changed. */
     CompletableFuture<Outcome<CommitResult>> forget(List<VersionedJob> old) {
         Transaction.Builder all = Transaction.builder();
         for (VersionedJob each : old) {
@@ -352,17 +366,20 @@ final class JobTable {
         }));
     }
 
-    /** Watches all changes of jobs, from the oldest that is still available. */
+    /** Watches all changes of jobs, starting with the oldest change that is still in the history. */
     Registration watch(WatchListener listener) {
         return database.watch(Watch.from(1, JOBS, KeyRange.all()), listener);
     }
 
-    /** A job in this member's current state, which may be outdated. */
+    /** Returns a job from this member's replica, which may be stale. */
     Optional<VersionedJob> known(String id) {
         return database.get(JOBS, Key.of(id)).flatMap(JobTable::version);
     }
 
-    /** Whether a job's row in this member's state is invalid. A later version may understand it, and need its files. */
+    /**
+     * Returns true if a job's row in this member's replica cannot be parsed. A later version of Consort may be able to
+     * parse the row, and may need the job's files.
+     */
     boolean isUnreadable(String id) {
         try {
             database.get(JOBS, Key.of(id)).ifPresent(JobText::read);
@@ -372,7 +389,7 @@ final class JobTable {
         }
     }
 
-    /** All jobs in this member's current state, which may be outdated. */
+    /** Returns all jobs from this member's replica, which may be stale. */
     List<VersionedJob> known() {
         try (DatabaseSnapshot reading = database.snapshot()) {
             return tablesExist() ? all(reading) : List.of();
@@ -380,8 +397,8 @@ final class JobTable {
     }
 
     /**
-     * Runs a transaction. If its body rejects the request, the future fails with that, not with the database's error
-     * code.
+     * Runs a transaction. If its body throws a rejection, the future fails with that rejection instead of the
+     * database's error code.
      */
     private CompletableFuture<Job> transact(TransactionContext.Body<Job> body) {
         return prepared()
@@ -396,7 +413,10 @@ final class JobTable {
                 : job;
     }
 
-    /** A linearizable read. It does not run on the group's callback thread, because it may take long. */
+    /**
+     * Performs a linearizable read. The function does not run on the group's callback thread, because it may take a
+     * long time.
+     */
     private <T> CompletableFuture<T> latest(Function<DatabaseSnapshot, T> look) {
         return prepared()
                 .thenCompose(made -> Outcome.of(database.linearizableSnapshot()))
@@ -414,7 +434,10 @@ final class JobTable {
         return all;
     }
 
-    /** Returns the job of a row; empty if the row is invalid, because it was written by hand or by a later version. */
+    /**
+     * Parses the job in a row. Returns empty if the row is invalid, because it was written by hand or by a later
+     * version of Consort.
+     */
     static Optional<VersionedJob> version(Row row) {
         try {
             return Optional.of(new VersionedJob(JobText.read(row), row.revision()));

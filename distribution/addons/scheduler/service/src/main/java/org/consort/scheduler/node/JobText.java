@@ -28,7 +28,7 @@ import org.consort.spi.Settings;
 
 /**
  * Writes and parses the value of a job's row, in the readable format of Java's property files. Later versions may add
- * names; unknown ones are ignored.
+ * properties, so unknown properties are ignored.
  */
 final class JobText {
 
@@ -62,7 +62,7 @@ final class JobText {
         return bytes(out);
     }
 
-    /** The SHA-256 hash of everything that was submitted, except the id. */
+    /** Returns the SHA-256 hash of a job's whole specification, except its id. */
     static byte[] digest(JobSpec spec) {
         Properties fields = new Properties();
         writeSpec(fields, spec);
@@ -96,7 +96,7 @@ final class JobText {
     /**
      * Parses a row.
      *
-     * @throws RuntimeException of several kinds if the row is not a valid job
+     * @throws RuntimeException if the row is not a valid job; the exact type varies
      */
     static Job read(Row row) {
         Settings in = new Settings("job " + row.key(), values(row.text()));
@@ -178,7 +178,7 @@ final class JobText {
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen with an in-memory stream", e);
         }
-        // The first line is a comment with the current time.
+        // Drop the first line, which is a comment with the current time.
         String text = out.toString();
         return text.substring(text.indexOf('\n') + 1).getBytes(java.nio.charset.StandardCharsets.UTF_8);
     }

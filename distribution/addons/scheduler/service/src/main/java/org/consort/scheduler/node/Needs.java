@@ -10,10 +10,10 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.ByteWriter;
 
 /**
- * What a job needs of a machine. Jobs that need the same are declined for the same reason, so a sweep of thousands is
- * checked only once.
+ * The requirements that a job places on a machine. Jobs with equal requirements are declined for the same reason, so a
+ * parameter sweep of thousands of jobs is checked only once.
  *
- * @param bytes the size of the directory that it starts in
+ * @param bytes the size of the archive from which the job's directory is restored
  */
 record Needs(Optional<String> directory, String program, String search, JobLimits limits, long bytes) {
 
@@ -28,7 +28,7 @@ record Needs(Optional<String> directory, String program, String search, JobLimit
                 files.committed().stream().findFirst().map(Manifest::bytes).orElse(0L));
     }
 
-    /** The same at all members. */
+    /** Returns a hash of these requirements, which is the same at all members. */
     String key() {
         byte[] fields = new ByteWriter()
                 .putText(directory.orElse(""))

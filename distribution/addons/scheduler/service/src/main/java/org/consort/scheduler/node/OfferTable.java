@@ -30,15 +30,16 @@ import org.consort.database.WatchListener;
 import org.consort.scheduler.JobSpec;
 
 /**
- * One row for each member with a scheduler: how many slots it has, which jobs it declines, and how many slots it keeps
- * free for a job with several ranks. Such a job starts in one transaction, on the condition that the offers which it
- * uses are unchanged. So it gets all its slots or none. Thread-safe.
+ * The table of offers, with one row for each member that has a scheduler. An offer states how many slots the member
+ * has, which jobs it declines, and how many slots it has reserved for a job with several ranks. Such a job starts in
+ * one transaction, on the condition that the offers that it uses are unchanged, so it gets either all its slots or
+ * none. Thread-safe.
  */
 final class OfferTable {
 
     static final String NAME = "scheduler.offers";
 
-    /** Among the reasons for declining jobs, the key of that for pausing the running ones. */
+    /** The key of the reason for declining jobs that also pauses the running jobs. */
     static final String PAUSED = "paused";
 
     private static final Pattern TEXT =
@@ -46,11 +47,13 @@ final class OfferTable {
     private static final Pattern DECLINED = Pattern.compile("(?m)^declines (\\w+) (.*)");
 
     /**
-     * What a member has for jobs.
+     * The capacity that a member offers for jobs.
      *
-     * @param revision the reservation lapses when the job no longer has it
+     * @param revision the revision of the job for which slots are reserved; the reservation lapses when the job's
+     *     revision changes
      * @param stopMillis if the member is stopping, how long its jobs have to exit; otherwise 0
-     * @param declined why it can't run jobs, by the {@linkplain Needs#key key} of what they need
+     * @param declined the reasons why the member cannot run certain jobs, by the {@linkplain Needs#key key} of the
+     *     jobs' requirements
      */
     record Offer(int slots, int reserved, String job, long revision, long stopMillis, Map<String, String> declined) {
 
@@ -81,7 +84,10 @@ final class OfferTable {
             return all.stream().map(Published::member).toList();
         }
 
-        /** Which members decline a job, and why; empty if none does. */
+        /**
+         * Returns a message that lists the members that decline a job with these requirements, and their reasons; empty
+         * if no member declines it.
+         */
         String declines(Needs needs) {
             Map<String, List<String>> byReason = new TreeMap<>();
             all.forEach(each -> Optional.ofNullable(each.offer().declined().get(needs.key()))
@@ -92,7 +98,10 @@ final class OfferTable {
                     .collect(Collectors.joining("; "));
         }
 
-        /** Which of these nodes keep a running job from making progress, and why; empty if none does. */
+        /**
+         * Returns a message that lists which of the given nodes keep a running job from making progress, and why; empty
+         * if none does.
+         */
         String delays(Stream<String> nodes) {
             return nodes.sorted()
                     .flatMap(node -> all.stream()
@@ -105,7 +114,10 @@ final class OfferTable {
                     .collect(Collectors.joining("; "));
         }
 
-        /** Why a job with several ranks or with checkpoints could not start even if all slots were free. */
+        /**
+         * Returns the reason why a job with several ranks or with checkpoints could not start even if all slots were
+         * free, if there is one.
+         */
         Optional<String> obstacle(JobSpec spec, Needs needs, Predicate<String> isOperator) {
             List<Published> eligible = all.stream()
                     .filter(each -> each.offer().slots() > 0
@@ -126,8 +138,8 @@ final class OfferTable {
         }
 
         /**
-         * Assigns the ranks to the first member and as few others as possible. Empty if they have not reserved enough
-         * slots.
+         * Assigns the job's ranks to the member {@code first} and as few other members as possible. Returns an empty
+         * map if the members have not reserved enough slots.
          */
         Map<MemberId, Integer> place(VersionedJob queued, MemberId first) {
             List<Published> sorted = all.stream()
@@ -165,13 +177,13 @@ final class OfferTable {
         this.database = database;
     }
 
-    /** Reads this member's replica. */
+    /** Returns the offers of a view's members, as read from this member's replica. */
     Offers in(View view) {
         return new Offers(
                 view.members().stream().flatMap(member -> of(member).stream()).toList());
     }
 
-    /** A row counts only if this incarnation has written it. */
+    /** Returns a member's offer. The row counts only if the member's current incarnation has written it. */
     Optional<Published> of(Member member) {
         return database.get(NAME, Key.of(member.name()))
                 .filter(row -> row.writer().equals(Optional.of(member.id())))
@@ -192,8 +204,8 @@ final class OfferTable {
     }
 
     /**
-     * Writes an offer. If it replaces a reservation, it fails if that job has started meanwhile, since the slots are
-     * then not free.
+     * Writes an offer. If the offer replaces a reservation, the write fails if the job with that reservation has
+     * started in the meantime, because its slots are then not free.
      */
     CompletableFuture<Outcome<CommitResult>> publish(Member self, Offer offer, Optional<Offer> replaced) {
         Transaction.Builder write = Transaction.builder();

@@ -49,10 +49,16 @@ final class RemoteShellClient implements AutoCloseable {
     private static final long RETRY_MILLIS = 250;
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** {@code mpirun} has to recognize its own host, and the name of a member need not be a host name. */
+    /**
+     * The host name for the member that runs the command. {@code mpirun} must recognize its own host, and a member's
+     * name need not be a host name.
+     */
     private static final String FIRST_HOST = "localhost";
 
-    /** Open MPI's daemons check that the first word is a program on their host, although they never run it. */
+    /**
+     * The remote shell command for Open MPI. It begins with {@code env} because Open MPI's daemons check that the first
+     * word is a program on their host, although they never run it.
+     */
     private static final String AGENT = "env consort-rsh";
 
     private static final String SCRIPT = """
@@ -78,7 +84,7 @@ final class RemoteShellClient implements AutoCloseable {
     private final Messenger messenger;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-    /** The numbers of the commands that have no answer yet. Used only by the thread that forwards them. */
+    /** The commands that have not been answered yet, by number. Used only by the thread that forwards them. */
     private final TreeMap<Long, CompletableFuture<ByteBuffer>> pending = new TreeMap<>();
 
     private long commands;
@@ -86,10 +92,10 @@ final class RemoteShellClient implements AutoCloseable {
     private final BiConsumer<String, Duration> stopping;
 
     /**
-     * The callbacks run on any thread.
+     * Creates the client for a job's current attempt. The callbacks may run on any thread.
      *
-     * @param lost gets the reason if the attempt can't use one of its members
-     * @param stopping gets the name of a member that is stopping, and how long the job has to exit
+     * @param lost receives the reason if the attempt can no longer use one of its members
+     * @param stopping receives the name of a member that is stopping, and the time that the job has to exit
      */
     RemoteShellClient(Job job, Path folder, Group group, Consumer<String> lost, BiConsumer<String, Duration> stopping) {
         this.job = job;
@@ -105,10 +111,10 @@ final class RemoteShellClient implements AutoCloseable {
     }
 
     /**
-     * Has the other members restore the job's directory, unless the attempt is stopped first. Returns the variables for
-     * the command.
+     * Asks the other members to restore the job's directory, and waits for them unless the attempt is stopped first.
+     * Returns the environment variables for the command.
      *
-     * @param visible where the command sees this client's folder
+     * @param visible the path at which the command sees this client's folder
      */
     Map<String, String> prepare(Path visible, Optional<Manifest> source, CompletableFuture<?> stop)
             throws IOException, InterruptedException {
@@ -128,7 +134,10 @@ final class RemoteShellClient implements AutoCloseable {
         return variables;
     }
 
-    /** The request is rejected as soon as the member no longer has the attempt. */
+    /**
+     * Asks a member to report when it is stopping. The member rejects this request as soon as it no longer has the
+     * attempt, which is how the loss of its ranks is detected.
+     */
     private void watch(MemberId member) {
         ask(member, RemoteShellServer.request(job, RemoteShellServer.Type.WATCH).buffer())
                 .thenAccept(reply -> stopping.accept(
@@ -159,8 +168,9 @@ final class RemoteShellClient implements AutoCloseable {
     }
 
     /**
-     * Only this member can start daemons, they must stay in the foreground, and a slot is not a particular core. The
-     * end of a pause is no news.
+     * Returns the settings for Open MPI 4. Only this member starts daemons, the daemons stay in the foreground, and
+     * processes are not bound to cores, because a slot is not a particular core. SIGCONT, which ends a pause, is not
+     * forwarded.
      */
     private static Map<String, String> openMpi4(String hosts) {
         return Map.of(
@@ -187,7 +197,10 @@ final class RemoteShellClient implements AutoCloseable {
         return member.equals(attempt.member()) ? FIRST_HOST : member.name();
     }
 
-    /** Sends the script's new requests, and writes their replies. */
+    /**
+     * Forwards the script's new requests to the other members, and writes their replies to the mailbox, until this
+     * client is closed.
+     */
     private void forwardUntilClosed(Mailbox mailbox) {
         Map<String, CompletableFuture<ByteBuffer>> calls = new HashMap<>();
         try (mailbox) {
@@ -231,12 +244,12 @@ final class RemoteShellClient implements AutoCloseable {
     }
 
     /**
-     * Ends the attempt's processes on all members. This also finds out whether they were all there until the end:
+     * Ends the attempt's processes on all members. This also verifies that all members were present until the end:
      * {@code mpirun} may notice a dead member before the group does, and its exit code must then not count as the job's
      * result.
      *
-     * @param fault completes when a member is lost. The others then have a few more seconds
-     * @param grace how long their processes have to exit
+     * @param fault completes when a member is lost. The remaining members then get a few more seconds to answer
+     * @param grace how long the members' processes have to exit
      */
     void release(CompletableFuture<?> fault, Duration grace) throws InterruptedException {
         CompletableFuture<?> all = CompletableFuture.allOf(others.stream()
@@ -252,7 +265,10 @@ final class RemoteShellClient implements AutoCloseable {
         Blocking.await(all, CommandProcess.GRACE.multipliedBy(2).toNanos());
     }
 
-    /** Fails only if the member rejects the request. */
+    /**
+     * Sends a request, and retries it until it is answered. The future fails only if the member rejects the request or
+     * has no scheduler.
+     */
     private CompletableFuture<ByteBuffer> ask(MemberId member, ByteBuffer request) {
         CompletableFuture<ByteBuffer> reply = new CompletableFuture<>();
         ask(member, request, reply);
@@ -281,7 +297,11 @@ final class RemoteShellClient implements AutoCloseable {
         });
     }
 
-    /** The reason is the same for a member that is not in the view. One that has rejoined keeps its receivers. */
+    /**
+     * Returns true if the outcome means that the member's scheduler was stopped. The view must be checked too, because
+     * NO_SUCH_TARGET is also the reason for a member that is not in the view. A member that has rejoined keeps its
+     * receivers, so it does not cause this outcome.
+     */
     private boolean hasNoScheduler(MemberId member, Outcome<ByteBuffer> outcome) {
         return outcome instanceof Outcome.NotExecuted<?> refusal
                 && refusal.reason() == Outcome.Reason.NO_SUCH_TARGET

@@ -33,36 +33,41 @@ import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the commands of a {@link RemoteShellClient} in the slots that this member has reserved for its job. It uses the
- * job as it was when this member checked its submitter, because any member can rewrite the row. A repeated request is
- * executed only once. Runs on the thread of the {@link JobRunner}.
+ * Runs the commands of a {@link RemoteShellClient} in the slots that this member has reserved for the client's job. It
+ * uses the version of the job whose submitter this member has checked, because any member can rewrite the job's row
+ * later. A repeated request is executed only once. Runs on the thread of the {@link JobRunner}.
  */
 final class RemoteShellServer {
 
     static final String SUBJECT = "consort.scheduler.shell";
 
-    /** The exit code if the command has none, as in {@code ssh}. */
+    /**
+     * The exit code that is reported if the command has none. It is the code that {@code ssh} uses for its own errors.
+     */
     static final int FAILURE = 255;
 
     private static final int MAX_COMMANDS = 1024;
     private static final String NO_SLOT = "it has no slot for this attempt";
 
-    /** A request has the job's id, the attempt's token, and its type. */
+    /** The type of a request. Each request begins with the job's id, the attempt's token, and the type. */
     enum Type {
-        /** Restores an archive, if there is one. The reply is empty, or says why that has failed. */
+        /**
+         * Restores the job's directory from an archive, if there is one. The reply is empty on success, and otherwise
+         * contains the error message.
+         */
         PREPARE,
         /**
-         * Is answered when this member stops, with the milliseconds that jobs have to exit. It is rejected when the
-         * attempt ends here.
+         * Waits until this member is stopping. The reply contains the milliseconds that jobs have to exit. The request
+         * is rejected when the attempt ends at this member.
          */
         WATCH,
-        /** Runs a line. The reply has the exit code and the output. */
+        /** Runs a shell command line. The reply contains the exit code and the output. */
         RUN,
-        /** Ends all commands, within some milliseconds. */
+        /** Ends all commands of the attempt, within the given number of milliseconds. */
         RELEASE
     }
 
-    /** The execution of a request. Only its latest repetition gets the reply. */
+    /** The execution of a request. If the request is repeated, only the latest repetition receives the reply. */
     private static final class Call {
 
         private final CompletableFuture<ByteBuffer> reply;
@@ -74,7 +79,7 @@ final class RemoteShellServer {
         }
 
         void repeat(DirectMessage latest) {
-            // The sender has given the earlier one up, so it ignores this.
+            // Reject the earlier request. The sender has already abandoned it, and ignores the rejection.
             Optional.ofNullable(request.getAndSet(latest)).ifPresent(earlier -> earlier.reject("it was repeated"));
             if (reply.isDone()) {
                 answer();
@@ -102,10 +107,13 @@ final class RemoteShellServer {
 
         final Set<CommandProcess> processes = ConcurrentHashMap.newKeySet();
 
-        /** Of the attempt; 0 until it is known. */
+        /** The token of the attempt; 0 until it is known. */
         long token;
 
-        /** The client has the replies to all commands before this one. */
+        /**
+         * The number of the oldest command that the client still waits for. The client has the replies to all earlier
+         * commands.
+         */
         long oldestCommand;
 
         Reservation(VersionedJob queued) {
@@ -153,12 +161,15 @@ final class RemoteShellServer {
                 .buffer();
     }
 
-    /** Accepts commands for the next attempt of a job. They may arrive before this member has seen it start. */
+    /**
+     * Starts to accept commands for the next attempt of a job. The commands may arrive before this member has seen the
+     * attempt start.
+     */
     void expect(VersionedJob queued) {
         reservations.putIfAbsent(queued.id(), new Reservation(queued));
     }
 
-    /** Kills the commands of attempts that are over. */
+    /** Removes the reservations of attempts that have ended, and kills their commands. */
     void retain(JobBoard board, String self) {
         reservations.values().removeIf(each -> {
             Optional<VersionedJob> now = board.get(each.queued.id());
@@ -177,12 +188,12 @@ final class RemoteShellServer {
         });
     }
 
-    /** The jobs that have reserved slots here, or use them. */
+    /** Returns the jobs that have reserved slots at this member, or are using them. */
     Set<String> jobs() {
         return Set.copyOf(reservations.keySet());
     }
 
-    /** The jobs that have a command here. */
+    /** Returns the jobs that are running a command at this member. */
     Set<String> busyJobs() {
         return reservations.entrySet().stream()
                 .filter(each -> !each.getValue().processes.isEmpty())
@@ -190,7 +201,10 @@ final class RemoteShellServer {
                 .collect(Collectors.toSet());
     }
 
-    /** Tells the first member of each attempt if this one is stopping. That works in a blocked group too. */
+    /**
+     * If this member is stopping, notifies the member that runs each attempt's main command. This also works while the
+     * group is blocked.
+     */
     void handOver(long stopMillis) {
         if (stopMillis > 0) {
             reservations.values().stream()
@@ -200,7 +214,7 @@ final class RemoteShellServer {
         }
     }
 
-    /** Kills all commands, and forgets their jobs. Completes when they have ended. */
+    /** Kills all commands, and removes all reservations. The returned future completes when the commands have ended. */
     CompletableFuture<Void> clear() {
         CompletableFuture<Void> ended = CompletableFuture.allOf(
                 reservations.values().stream().map(Reservation::giveUp).toArray(CompletableFuture<?>[]::new));
@@ -208,7 +222,7 @@ final class RemoteShellServer {
         return ended;
     }
 
-    /** Answers a member that may have commands run here. */
+    /** Handles a request. The caller must have checked that the sender is allowed to run commands at this member. */
     void receive(DirectMessage request) {
         try {
             ByteReader in = ByteReader.of(request.payload());
@@ -246,7 +260,7 @@ final class RemoteShellServer {
                 : new CompletableFuture<>();
     }
 
-    /** Returns why it has failed, or an empty text. */
+    /** Restores the job's directory. Returns an error message, or an empty string on success. */
     private String restore(Job job, Optional<Manifest> source) {
         JobDirectory directory = context.folders().directory(job);
         try {
@@ -291,7 +305,8 @@ final class RemoteShellServer {
         Path scratch = context.folders().of(job).resolve("scratch-" + number);
         try {
             Containment.Launcher launcher = context.containment().launcher();
-            // Daemons of Open MPI crash if two on one host share their session directory.
+            // Give each command its own session directory, because Open MPI's daemons crash if two of them on one host
+            // share that directory.
             String session = launcher.scratch(Files.createDirectories(scratch))
                     .resolve("tmp")
                     .toString();

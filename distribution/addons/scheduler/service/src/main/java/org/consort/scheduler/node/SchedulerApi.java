@@ -67,7 +67,10 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         return asOperator(() -> onWorker(new InputUpload(context, spec, input, inputLimitBytes())::submit));
     }
 
-    /** The members check this too. Here the submitter learns of it. */
+    /**
+     * Runs a submission only if this member is an operator. The members that run jobs check this too, but checking here
+     * gives the submitter an error.
+     */
     private CompletableFuture<Job> asOperator(Supplier<CompletableFuture<Job>> submission) {
         if (!group.spi().isOperator(group.self().name())) {
             return ValueFuture.failed(new Outcome.Rejected<>(
@@ -77,7 +80,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         return guarded(submission.get());
     }
 
-    /** An input is unpacked once, to check it. */
+    /** Returns at most half of the free space, because an input is also unpacked once to validate it. */
     @Override
     public long inputLimitBytes() {
         return Math.max(0, Math.min(inputBytes, context.replicator().store().freeBytes() / 2));
@@ -85,7 +88,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> fetch(String id, String sha256, OutputStream out) {
-        // The read brings this member's replica up to date.
+        // The linearizable read of the job also brings this member's replica up to date.
         return guarded(table.job(JobSpec.checkId(id))
                 .thenCompose(job -> onWorker(() -> read(job.orElseThrow(() -> JobTable.missing(id)), sha256, out)))
                 .thenAccept(job -> {}));
@@ -147,7 +150,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         CompletableFuture<Job> described = end.thenApply(progress::describe);
         described.whenComplete((job, error) -> {
             waiting.remove(end);
-            // If the caller has given up, this closes the watch.
+            // If the caller has cancelled its future, this closes the watch.
             end.cancel(false);
         });
         table.whenFinished(id, end);
@@ -176,7 +179,10 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         return guarded(here.isPresent() ? CompletableFuture.completedFuture(here) : table.output(id));
     }
 
-    /** Like all futures of the group, it throws if a callback waits for it, which would never end. */
+    /**
+     * Returns a future that, like all futures of the group, throws if a group callback blocks on it, because that would
+     * deadlock.
+     */
     private <T> CompletableFuture<T> future() {
         return group.joined().newIncompleteFuture();
     }
@@ -187,7 +193,7 @@ final class SchedulerApi implements Scheduler, AutoCloseable {
         return start.thenCompose(started -> result);
     }
 
-    /** Fails the futures of callers that wait for a job. */
+    /** Fails the futures of the callers that are waiting for a job to finish. */
     @Override
     public void close() {
         waiting.forEach(end -> end.completeExceptionally(closed()));

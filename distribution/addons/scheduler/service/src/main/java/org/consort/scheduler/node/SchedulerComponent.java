@@ -41,9 +41,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The scheduler of a group at this node. There is one for each configuration of the factory PID
- * {@code org.consort.scheduler}, and none without. While the {@link Group} is a service, the scheduler is open, and
- * registered as a service with the property {@code consort.group}.
+ * The scheduler of a group at this node. There is one instance for each configuration of the factory PID
+ * {@code org.consort.scheduler}, and none without a configuration. While the {@link Group} is registered as an OSGi
+ * service, the scheduler is open and is itself registered as a service with the property {@code consort.group}.
  */
 @Component(
         service = ComponentStatus.class,
@@ -61,7 +61,10 @@ public final class SchedulerComponent
     private static final Logger LOG = LoggerFactory.getLogger(SchedulerComponent.class);
     private static final String GROUP = "consort.group";
 
-    /** The settings, in any of Consort's configurations, that name a file with a secret. */
+    /**
+     * Matches the names of the settings, in any of Consort's configurations, whose value is the path of a file with a
+     * secret.
+     */
     private static final Pattern SECRET_FILE =
             Pattern.compile("security\\.(secrets|keystore|password)|tls\\.(keystore|password|key)|credentials");
 
@@ -76,7 +79,7 @@ public final class SchedulerComponent
     /** An open scheduler and its services. */
     record Open(GroupScheduler scheduler, List<ServiceRegistration<?>> services) {}
 
-    /** Starts to wait for the group. */
+    /** Applies the configuration, and starts to wait for the group's service to be registered. */
     @Activate
     public SchedulerComponent(
             BundleContext context, @Reference ConfigurationAdmin configurations, Map<String, Object> configuration) {
@@ -86,8 +89,8 @@ public final class SchedulerComponent
     }
 
     /**
-     * Applies a changed configuration. Running jobs continue, unless it is for another group now. An invalid
-     * configuration changes nothing, and {@code status} reports it.
+     * Applies a changed configuration. Running jobs continue, unless the configuration now names another group. An
+     * invalid configuration changes nothing, and the {@code status} command reports it.
      */
     @Modified
     public void modified(Map<String, Object> configuration) {
@@ -175,8 +178,8 @@ public final class SchedulerComponent
     }
 
     /**
-     * The home, any of its parts that are links, the secrets that it was created from, and those that its
-     * configurations name.
+     * Returns the paths that must be hidden from jobs: the container's home, its subfolders in case they are links, the
+     * secrets from which the home was created, and the secret files that its configurations name.
      */
     private Set<Path> secrets(Path home) {
         Set<Path> paths = new HashSet<>(Set.of(home));
@@ -185,8 +188,8 @@ public final class SchedulerComponent
         String config = variables.getOrDefault("XDG_CONFIG_HOME", variables.getOrDefault("HOME", "") + "/.config");
         paths.add(Path.of(config, "consort"));
         paths.add(Path.of(variables.getOrDefault("CONSORT_SECRETS", "/run/secrets/consort")));
-        // Through these, a process of the same user can crash this JVM, or run code in it. The launcher has the socket
-        // opened at the start.
+        // Hide the JVM's performance data and attach socket, through which a process of the same user could crash this
+        // JVM or run code in it. The launcher has the JVM open the socket at startup.
         paths.add(Path.of("/tmp/hsperfdata_" + System.getProperty("user.name")));
         paths.add(Path.of("/tmp/.java_pid" + ProcessHandle.current().pid()));
         try {
@@ -206,7 +209,8 @@ public final class SchedulerComponent
 
     @Override
     public void modifiedService(ServiceReference<Group> reference, Open open) {
-        // The name of the group is the same; otherwise it would be a different service here.
+        // Nothing to do. The group's name is unchanged, because the service would otherwise no longer match the
+        // tracker's filter.
     }
 
     @Override
@@ -216,7 +220,7 @@ public final class SchedulerComponent
         context.ungetService(reference);
     }
 
-    /** Ends the jobs that run here. */
+    /** Closes the scheduler, which ends the jobs that run at this node. */
     @Deactivate
     public void close() {
         groups.ifPresent(ServiceTracker::close);

@@ -24,16 +24,16 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.ByteWriter;
 
 /**
- * The {@linkplain org.consort.GroupSpi#sign signatures} of the rows that have the digest of a job or of an archive.
- * They prove that a node with a secret has written the digest. The writer of a row can't prove that, because a stranger
- * can forge the whole state of a group that accepts the level {@code none}. The signatures are in a row of their own,
- * so that any member can renew them. Thread-safe.
+ * Stores the {@linkplain org.consort.GroupSpi#sign signatures} of the rows that hold the digest of a job or of an
+ * archive. The signatures prove that a node with one of the group's secrets has written the digest. A row's recorded
+ * writer cannot prove that, because an attacker can forge the whole state of a group that accepts the security level
+ * {@code none}. The signatures are kept in a separate row, so that any member can renew them. Thread-safe.
  */
 final class SignatureRows {
 
     private static final String SUFFIX = "/signatures";
 
-    /** Twice the size of a keyring. */
+    /** The maximum number of signatures in a row, which is twice the size of a keyring. */
     private static final int LIMIT = 32;
 
     private static final int BATCH_ROWS = 100;
@@ -43,7 +43,10 @@ final class SignatureRows {
     private volatile boolean allowsUnsigned;
     private CompletableFuture<Void> renewal = CompletableFuture.completedFuture(null);
 
-    /** The signatures of a constant at the last complete renewal. They change with the secrets. */
+    /**
+     * The signatures of a constant message at the time of the last complete renewal. They are used to detect that the
+     * secrets have changed.
+     */
     private volatile List<String> renewedFor = List.of();
 
     SignatureRows(Group group) {
@@ -51,7 +54,7 @@ final class SignatureRows {
         this.database = group.get(Database.class);
     }
 
-    /** The key of the signatures of a row. */
+    /** Returns the key of the row that holds the signatures of the given row. */
     static Key key(Key signed) {
         return Key.of(signed + SUFFIX);
     }
@@ -69,7 +72,10 @@ final class SignatureRows {
         transaction.put(SUBMISSIONS, key(row), encode(own(row, ByteBuffer.wrap(AttemptRows.digest(archive)))));
     }
 
-    /** Writes nothing if the signatures are there, or this node has no secrets. */
+    /**
+     * Writes this node's signatures for a row. Writes nothing if they are already present, or if this node has no
+     * secrets.
+     */
     private void sign(TransactionContext session, Key row, byte[] digest) {
         List<String> own = own(row, ByteBuffer.wrap(digest));
         if (!session.get(SUBMISSIONS, key(row))
@@ -91,20 +97,23 @@ final class SignatureRows {
         allowsUnsigned = allows;
     }
 
-    /** Whether this node may run a job. */
+    /** Returns true if this node may run a job, because the job has a valid signature or unsigned jobs are allowed. */
     boolean trusts(JobSpec spec) {
         return allowsUnsigned || isSigned(Key.of(spec.id()), JobText.digest(spec));
     }
 
-    /** Whether this node may run a job with the files of an archive. */
+    /**
+     * Returns true if this node may run a job with the files of an archive, because the archive has a valid signature
+     * or unsigned jobs are allowed.
+     */
     boolean trusts(Manifest archive) {
         return allowsUnsigned || isSigned(AttemptRows.voucher(archive), AttemptRows.digest(archive));
     }
 
     /**
      * Adds the signatures of this node's new secrets to all rows that another of its secrets has signed, so that jobs
-     * outlast a change of the secret. Does nothing unless the secrets have changed, or the last renewal has failed.
-     * Must be called periodically, on one thread.
+     * stay trusted when the secret is rotated. Does nothing unless the secrets have changed, or the last renewal has
+     * failed. Must be called periodically, on one thread.
      */
     void renewIfDue() {
         List<String> keyring = group.spi().sign(new byte[0]);
@@ -128,7 +137,7 @@ final class SignatureRows {
         return done;
     }
 
-    /** The next value of a row of signatures. */
+    /** A row of signatures, and the new signatures to write to it. */
     private record Renewal(Row row, List<String> signatures) {
         byte[] value() {
             return encode(signatures);

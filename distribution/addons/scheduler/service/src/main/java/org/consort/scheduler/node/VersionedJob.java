@@ -5,8 +5,8 @@ import org.consort.scheduler.Job;
 /**
  * A job and its revision.
  *
- * @param revision of the write that produced this state. A change of the job has to name it, and is refused if another
- *     change came first
+ * @param revision the revision of the write that produced this state. A change of the job is conditional on this
+ *     revision, and is rejected if another change came first
  */
 record VersionedJob(Job job, long revision) {
 

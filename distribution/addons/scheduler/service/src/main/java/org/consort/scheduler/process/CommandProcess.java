@@ -29,7 +29,10 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A running command with all its processes, under its guard. {@code guard.sh} describes the protocol. Thread-safe. */
+/**
+ * A running command with all its processes. They run under a guard, a supervising shell process whose protocol is
+ * described in {@code guard.sh}. Thread-safe.
+ */
 public final class CommandProcess {
 
     private static final Logger LOG = LoggerFactory.getLogger(CommandProcess.class);
@@ -43,7 +46,10 @@ public final class CommandProcess {
     private static final int POLLS_PER_RETRY = 10;
     private static final int BUFFER_BYTES = 8 << 10;
 
-    /** The output also says why a command can't start, even if the job keeps none. */
+    /**
+     * The minimum amount of output that is buffered, even if the job keeps none, because the output explains why a
+     * command cannot start.
+     */
     private static final int MESSAGE_BYTES = 1 << 10;
 
     private static final int KILLED = 137;
@@ -51,9 +57,9 @@ public final class CommandProcess {
     /**
      * A program with its arguments.
      *
-     * @param variables in addition to those of its job
-     * @param directory the job's own, which is the working directory unless the job names another
-     * @param scratch an existing directory for this command alone
+     * @param variables environment variables, in addition to the job's variables
+     * @param directory the job's private directory, which is the working directory unless the job names another
+     * @param scratch an existing directory that only this command uses
      */
     public record Invocation(List<String> command, Map<String, String> variables, Path directory, Path scratch) {}
 
@@ -67,15 +73,15 @@ public final class CommandProcess {
     private final CompletableFuture<Integer> exited = new CompletableFuture<>();
     private final CompletableFuture<ExitStatus> ended = new CompletableFuture<>();
 
-    /** Completes with a reason when the command has to be ended, or with an empty text when it has ended by itself. */
+    /** Completes with a reason when the command must be ended, or with an empty string when it has exited by itself. */
     private final CompletableFuture<String> end = new CompletableFuture<>();
 
-    /** Orders the signals of a pause and those of the end. */
+    /** Serializes the signals that pause the command and the signals that end it. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final long createdNanos = System.nanoTime();
 
-    /** When the processes are killed, counted from {@link #createdNanos}. */
+    /** The time at which the processes are killed, relative to {@link #createdNanos}. */
     private final AtomicLong killAfterNanos = new AtomicLong(Long.MAX_VALUE);
 
     private volatile boolean wasGentle;
@@ -92,10 +98,11 @@ public final class CommandProcess {
     }
 
     /**
-     * Starts a command with the directory, variables and limits of a job. Blocks until it runs.
+     * Starts a command with the directory, environment variables and limits of a job. Blocks until the command is
+     * running.
      *
-     * @throws IOException if this machine can't start it, for example because it lacks the directory. The command has
-     *     then not run
+     * @throws IOException if this machine cannot start the command, for example because the directory does not exist.
+     *     The command has then not run
      */
     public static CommandProcess start(Job job, Invocation invocation, Containment.Launcher launcher)
             throws IOException {
@@ -112,7 +119,7 @@ public final class CommandProcess {
         if (!run.hasStarted(START_TIMEOUT)) {
             run.finish(reader);
         }
-        // It may have started just before it was killed.
+        // Check again, because the command may have started just before its guard was killed.
         if (!run.hasStarted(GRACE)) {
             throw new IOException("it can't start the command: "
                     + run.tail.output(MESSAGE_BYTES).text().lines().findFirst().orElse("its guard does not answer"));
@@ -134,7 +141,8 @@ public final class CommandProcess {
                 "CONSORT_RANKS", String.valueOf(spec.ranks()),
                 "CONSORT_ATTEMPT", String.valueOf(attempt.number()),
                 "CONSORT_TOKEN", String.valueOf(attempt.token()),
-                // Process IDs are not unique, and programs name their temporary files after them.
+                // Give each command its own TMPDIR, because programs name temporary files after their process ID, which
+                // is not unique across PID namespaces.
                 "TMPDIR", launcher.scratch(invocation.scratch()).resolve("tmp").toString()));
         variables.putAll(spec.environment());
         variables.putAll(invocation.variables());
@@ -161,36 +169,42 @@ public final class CommandProcess {
         });
     }
 
-    /** Completes, on a separate thread, when the command and all its processes have ended. */
+    /** Returns a future that completes, on a separate thread, when the command and all its processes have ended. */
     public CompletableFuture<ExitStatus> ended() {
         return ended;
     }
 
     /**
-     * Sends SIGTERM to all processes, at a moment when none writes a checkpoint, and kills those that are left after
-     * the grace period. A later call can only shorten that. Does not block.
+     * Sends SIGTERM to all processes, at a moment when none of them is writing a checkpoint, and kills the processes
+     * that are left after the grace period. A later call can only shorten the grace period. Does not block.
      */
     public void end(String why, Duration grace) {
         killAfterNanos.accumulateAndGet(System.nanoTime() - createdNanos + grace.toNanos(), Math::min);
         end.complete(why);
     }
 
-    /** Whether the command has ended, or is being ended. */
+    /** Returns true if the command has ended, or is being ended. */
     public boolean isEnding() {
         return end.isDone();
     }
 
-    /** After {@link #end}: whether no process got SIGTERM or SIGKILL while it wrote a checkpoint. */
+    /**
+     * Returns true if no process received SIGTERM or SIGKILL while it was writing a checkpoint. Meaningful only after
+     * {@link #end}.
+     */
     public boolean wasGentle() {
         return wasGentle;
     }
 
-    /** The output so far. */
+    /** Returns the command's output so far. */
     public JobOutput output() {
         return tail.output(outputBytes);
     }
 
-    /** A file that matches the job's checkpoint pattern, and that a process has open for writing. */
+    /**
+     * Returns a file that matches the job's checkpoint pattern and that one of the processes has open for writing, if
+     * there is one.
+     */
     public Optional<Path> openCheckpoint() throws IOException {
         return tree().filesBeingWritten().stream()
                 .filter(file -> file.startsWith(directory))
@@ -201,8 +215,9 @@ public final class CommandProcess {
     }
 
     /**
-     * Stops all processes. Returns true if they are stopped, and none writes a checkpoint. That lasts until
-     * {@link #resume}, which must follow in any case, or until the command {@linkplain #isEnding is ending}.
+     * Stops all processes with SIGSTOP. Returns true if they are stopped and none of them is writing a checkpoint. They
+     * stay stopped until {@link #resume}, which must be called whatever the result, or until the command
+     * {@linkplain #isEnding is ending}.
      */
     public boolean pause() throws IOException {
         isPaused = true;
@@ -222,8 +237,8 @@ public final class CommandProcess {
     }
 
     /**
-     * Keeps all processes stopped or lets them continue, apart from any {@link #pause}. A command that is ending is not
-     * held. Does not block.
+     * Keeps all processes stopped, or lets them continue, independently of any {@link #pause}. A command that is ending
+     * is not stopped. Does not block.
      */
     public void hold(boolean isWanted) {
         if (isWanted || isHeld) {
@@ -232,13 +247,19 @@ public final class CommandProcess {
         }
     }
 
-    /** Whether all its processes are stopped. One that is in a long write stops only after that. */
+    /**
+     * Returns true if all processes of the command are stopped. A process that is in a long write stops only when the
+     * write returns.
+     */
     public boolean isStopped() throws IOException {
         ProcessTree tree = tree();
         return tree.processes().isEmpty() || tree.isStopped();
     }
 
-    /** Returns whether the processes were told to continue. */
+    /**
+     * Sends SIGSTOP or SIGCONT, depending on whether the command is paused or held. Returns true if it has sent
+     * SIGCONT.
+     */
     private boolean update() {
         lock.lock();
         try {
@@ -254,22 +275,23 @@ public final class CommandProcess {
     }
 
     /**
-     * A process may never stop: it can wait for a disk, or for a child that was stopped before it could execute its
-     * program.
+     * Waits until all processes are stopped, or running again if {@code wanted} is false, and returns false after a
+     * timeout. A process may never stop, because it can be waiting for a disk, or for a child that was stopped before
+     * it could execute its program.
      */
     private boolean awaitStopped(boolean wanted) throws IOException {
         long beganNanos = System.nanoTime();
         while (true) {
             ProcessTree tree = tree();
             if (tree.processes().isEmpty() || tree.isStopped() == wanted) {
-                // A process may have started a child before it stopped.
+                // List the processes again, because a process may have started a child just before it stopped.
                 if (!wanted || tree.equals(tree())) {
                     return true;
                 }
             } else if (System.nanoTime() - beganNanos > SIGNAL_NANOS) {
                 return false;
             } else if (wanted) {
-                // Without a namespace, the guard can miss a new process.
+                // Repeat the signal, because without a PID namespace, the guard can miss a new process.
                 signalUnlessEnding("STOP");
             }
             LockSupport.parkNanos(POLL_NANOS);
@@ -311,14 +333,17 @@ public final class CommandProcess {
         } catch (IOException | UncheckedIOException e) {
             LOG.warn("the processes of a job can't be watched, and are killed: {}", e.toString());
         } finally {
-            // Also ends what the command has left in the background.
+            // This also kills the processes that the command has left running in the background.
             finish(reader);
             OptionalInt code = why.isEmpty() ? OptionalInt.of(exited.getNow(KILLED)) : OptionalInt.empty();
             ended.complete(new ExitStatus(code, why, output()));
         }
     }
 
-    /** Returns whether the checkpoints are complete. One may be finished during the first half of the grace period. */
+    /**
+     * Sends SIGTERM, and waits for the processes to exit. Returns true if no checkpoint was left half written. A
+     * checkpoint that is being written may be finished during the first half of the grace period.
+     */
     private boolean terminate() throws IOException {
         long beganNanos = System.nanoTime();
         if (leftNanos() <= 0) {
@@ -331,10 +356,10 @@ public final class CommandProcess {
             LockSupport.parkNanos(POLLS_PER_RETRY * POLL_NANOS);
             isQuiet = stopQuietly();
         }
-        // A stopped process gets the signal before it can open another file.
+        // Send SIGTERM before SIGCONT, so that a stopped process receives SIGTERM before it can open another file.
         signal("TERM");
         signal("CONT");
-        // A script may exit before the programs that it has started.
+        // Wait for all processes, because a script may exit before the programs that it has started.
         while (!exited.isDone() || !tree().processes().isEmpty()) {
             if (leftNanos() <= 0) {
                 return isQuiet && checkpoints.isPresent() && stopQuietly();
@@ -357,7 +382,7 @@ public final class CommandProcess {
         return killAfterNanos.get() - (System.nanoTime() - createdNanos);
     }
 
-    /** Kills all processes, and returns when they are gone. */
+    /** Kills all processes, and returns when they have ended. */
     private void finish(Thread reader) {
         lock.lock();
         try {
@@ -369,14 +394,15 @@ public final class CommandProcess {
         }
         try {
             if (!guard.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS)) {
-                // It is stopped, or waits for a file system.
+                // The guard has not exited, because it is stopped or blocked on a file system.
                 guard.toHandle().descendants().forEach(ProcessHandle::destroyForcibly);
                 guard.destroyForcibly();
             }
             if (guard.waitFor(GRACE.toSeconds(), TimeUnit.SECONDS) && guard.exitValue() != 0 && !hasNamespaces) {
                 killOrphans();
             }
-            // Without a namespace, a process that has escaped may never close the output.
+            // Limit the wait, because without a PID namespace, a process that has escaped the guard may never close the
+            // output.
             reader.join(GRACE.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -384,7 +410,8 @@ public final class CommandProcess {
     }
 
     /**
-     * Without a namespace, the command can kill its guard. No other process gets the guard's ID while its session has
+     * Kills the processes that remain after the guard has died; without a PID namespace, the command can kill its
+     * guard. The guard's process ID still identifies them, because the ID is not reused while the guard's session has
      * members.
      */
     private void killOrphans() {

@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How commands are kept apart from the node and from each other. Each runs under {@code guard.sh}, in namespaces for
- * processes, mounts and IPC of its own. Thread-safe.
+ * Isolates commands from the node and from each other. Each command runs under {@code guard.sh}, in its own PID, mount
+ * and IPC namespaces. Thread-safe.
  */
 public final class Containment {
 
@@ -40,35 +40,39 @@ public final class Containment {
     private volatile @Nullable Launcher launcher;
 
     /**
-     * A way to start guards.
+     * A method of starting guard processes, with or without namespaces.
      *
-     * @param unshare the words before the guard; none if there are no namespaces
-     * @param failure why there are none
+     * @param unshare the command-line words that precede the guard and create its namespaces; empty if namespaces are
+     *     not available
+     * @param failure the reason why namespaces are not available
      */
     public record Launcher(List<String> unshare, String failure, List<Path> hidden) {
 
-        /** Whether the guard is process 1 of a PID namespace. */
+        /** Returns true if the guard runs as process 1 of its own PID namespace. */
         boolean hasNamespaces() {
             return !unshare.isEmpty();
         }
 
-        /** Where the command sees its own directory. */
+        /** Returns the path at which the command sees its job's directory. */
         Path directory(Path real) {
             return hasNamespaces() ? Tar.JOB_DIRECTORY : real;
         }
 
-        /** Where the command sees its scratch directory. */
+        /** Returns the path at which the command sees its scratch directory. */
         public Path scratch(Path real) {
             return hasNamespaces() ? SCRATCH : real;
         }
 
-        /** The variables of the node are inherited, except Consort's own, which may contain secrets. */
+        /**
+         * Returns the process builder for a guard. The guard inherits the node's environment variables, except for
+         * Consort's own variables, which may contain secrets.
+         */
         ProcessBuilder guard(Path directory, Path scratch, String startScript, List<String> command)
                 throws IOException {
-            // In a session of its own, Ctrl-C in the container's terminal does not interrupt it.
+            // Run the guard in its own session, so that Ctrl-C in the container's terminal does not interrupt it.
             List<String> words = new ArrayList<>(List.of("setsid"));
             words.addAll(unshare);
-            // With -p, bash takes no options and functions from the environment.
+            // With -p, bash does not import options or functions from the environment.
             words.addAll(List.of(
                     "bash", "-pc", "eval \"$CONSORT_GUARD\"", "job-guard", directory.toString(), scratch.toString()));
             hidden.forEach(path -> words.add(path.toString()));
@@ -86,17 +90,20 @@ public final class Containment {
     }
 
     /**
-     * Starts nothing yet.
+     * Creates an instance without starting any process.
      *
-     * @param folder for temporary files
-     * @param secrets returns the files and directories that commands must not see. They need not exist
+     * @param folder a directory for temporary files
+     * @param secrets supplies the files and directories that commands must not see. They need not exist
      */
     public Containment(Path folder, Supplier<Set<Path>> secrets) {
         this.folder = folder;
         this.secrets = secrets;
     }
 
-    /** Returns the best way that works on this machine. The first call blocks while it finds that out. */
+    /**
+     * Returns the launcher with the best isolation that works on this machine. The first call blocks while it probes
+     * for namespace support.
+     */
     public Launcher launcher() throws IOException, InterruptedException {
         lock.lockInterruptibly();
         try {
@@ -112,7 +119,7 @@ public final class Containment {
         }
     }
 
-    /** What this node can't guarantee, if it has found that out. Does not block. */
+    /** Returns a warning if probing has shown that this node cannot isolate jobs. Does not block. */
     public Optional<String> limitation() {
         return Optional.ofNullable(launcher)
                 .filter(known -> !known.hasNamespaces())
@@ -123,7 +130,8 @@ public final class Containment {
 
     private Launcher probe() throws IOException, InterruptedException {
         String failure = "";
-        // Without privileges, the other namespaces need a user namespace.
+        // First try without a user namespace, then with one, because an unprivileged process needs it to create the
+        // other namespaces.
         for (List<String> more : List.of(List.<String>of(), USER_NAMESPACE)) {
             Launcher tried = new Launcher(
                     Stream.concat(NAMESPACES.stream(), more.stream()).toList(), "", List.of());
@@ -145,7 +153,10 @@ public final class Containment {
         return new Launcher(List.of(), failure, List.of());
     }
 
-    /** Real paths, none of which is within another. Each command has its own shared memory anyway. */
+    /**
+     * Returns the real paths to hide from commands, omitting paths that are inside another hidden path. Paths in shared
+     * memory are omitted too, because each command has its own shared memory.
+     */
     private List<Path> hidden() throws IOException {
         Set<Path> real = new TreeSet<>();
         for (Path path : secrets.get()) {
@@ -159,7 +170,10 @@ public final class Containment {
                 .toList();
     }
 
-    /** Why a job would not find its directory or its program here. Blocks for as long as their file systems do. */
+    /**
+     * Returns the reason why a job would not find its directory or its program on this machine, if any. Blocks if their
+     * file systems hang.
+     */
     public Optional<String> obstacle(JobSpec spec) throws IOException, InterruptedException {
         List<Path> hidden = launcher().hidden();
         Optional<Path> directory = spec.directory().map(Path::of);
@@ -172,7 +186,8 @@ public final class Containment {
         String search = spec.environment().getOrDefault("PATH", System.getenv().getOrDefault("PATH", "/usr/bin:/bin"));
         for (String place : program.contains("/") ? new String[] {""} : search.split(":", -1)) {
             Path file = directory.orElse(Path.of("")).resolve(place).resolve(program);
-            // The job's own directory does not exist yet.
+            // Accept a program in the job's private directory without checking, because that directory does not exist
+            // yet.
             if (!file.isAbsolute()
                     || file.startsWith(Tar.JOB_DIRECTORY)
                     || Files.isRegularFile(file) && Files.isExecutable(file) && !isHidden(file, hidden)) {

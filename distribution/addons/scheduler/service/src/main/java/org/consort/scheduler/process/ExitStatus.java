@@ -7,13 +7,13 @@ import org.consort.scheduler.JobOutput;
 /**
  * The result of a command.
  *
- * @param exitCode of the command; empty if it did not end by itself
- * @param why it ended, in that case; else empty
- * @param output of the command
+ * @param exitCode the command's exit code; empty if the command did not exit by itself
+ * @param why the reason why the command was ended, if it did not exit by itself; otherwise empty
+ * @param output the command's output
  */
 public record ExitStatus(OptionalInt exitCode, String why, JobOutput output) {
 
-    /** The status of a command without an exit code and output. */
+    /** Returns the status of a command that has no exit code and no output. */
     public static ExitStatus because(String why) {
         return new ExitStatus(OptionalInt.empty(), why, new JobOutput(ByteBuffer.allocate(0), 0));
     }

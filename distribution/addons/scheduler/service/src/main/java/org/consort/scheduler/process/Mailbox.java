@@ -21,14 +21,18 @@ import java.util.Set;
  * A directory in which a command leaves requests for the node. A request is the file {@code NAME.request}. Its reply is
  * the file {@code NAME.output}, and then a line with an exit code in the named pipe {@code NAME.exit}.
  *
- * <p>The command can put anything there, and the node can see more than it. So the directory is opened before the
- * command starts, each file is opened relative to it, and no link is followed. Not thread-safe.
+ * <p>The command can put any kind of file there, and the node has access to files that the command must not see.
+ * Therefore the directory is opened before the command starts, each file is opened relative to it, and no link is
+ * followed. Not thread-safe.
  */
 public final class Mailbox implements AutoCloseable {
 
     private static final String REQUEST = ".request";
 
-    /** Opening a named pipe for both never blocks. */
+    /**
+     * The options for opening a file that the command has created. It is opened for both reading and writing, because
+     * that never blocks, even on a named pipe.
+     */
     private static final Set<OpenOption> EXISTING =
             Set.of(StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
 
@@ -37,12 +41,12 @@ public final class Mailbox implements AutoCloseable {
     private final SecureDirectoryStream<Path> directory;
 
     /** Creates the directory. */
-    @SuppressWarnings("StreamResourceLeak") // Closed by close().
+    @SuppressWarnings("StreamResourceLeak") // The directory stream is closed by close().
     public Mailbox(Path path) throws IOException {
         directory = (SecureDirectoryStream<Path>) Files.newDirectoryStream(Files.createDirectory(path));
     }
 
-    /** Removes the new requests, and returns them by name, each with at most this many bytes. */
+    /** Removes the new requests and returns them by name, each truncated to at most {@code mostBytes}. */
     public Map<String, byte[]> take(int mostBytes) throws IOException {
         Map<String, byte[]> requests = new HashMap<>();
         try (DirectoryStream<Path> files = directory.newDirectoryStream(Path.of("."))) {
@@ -50,7 +54,7 @@ public final class Mailbox implements AutoCloseable {
                 String name = file.getFileName().toString();
                 if (name.matches("\\w+\\.request")) {
                     try (SeekableByteChannel in = directory.newByteChannel(file.getFileName(), EXISTING)) {
-                        // A pipe has the size 0, so this does not block.
+                        // A named pipe has the size 0, so limiting the read to the size ensures that it does not block.
                         requests.put(
                                 name.replace(REQUEST, ""),
                                 Channels.newInputStream(in).readNBytes((int) Math.min(mostBytes, in.size())));
@@ -64,7 +68,10 @@ public final class Mailbox implements AutoCloseable {
         return requests;
     }
 
-    /** Answers a request. Blocks until it is interrupted if the command has filled the pipe. */
+    /**
+     * Writes the reply to a request. If the command has filled the pipe, this method blocks until its thread is
+     * interrupted.
+     */
     public void answer(String name, int code, ByteBuffer output) throws IOException {
         try (SeekableByteChannel exit = directory.newByteChannel(Path.of(name + ".exit"), EXISTING);
                 SeekableByteChannel file = directory.newByteChannel(Path.of(name + ".output"), NEW)) {

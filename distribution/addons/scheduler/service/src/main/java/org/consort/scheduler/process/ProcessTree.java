@@ -20,17 +20,22 @@ import java.util.Optional;
 import org.consort.internal.FileTrees;
 
 /**
- * The processes of a command at one moment, as {@code /proc} of Linux shows them: the descendants of its guard, and the
- * others in the guard's session. In a PID namespace, those are all. Zombies are left out.
+ * A snapshot of a command's processes, as read from Linux's {@code /proc}: the descendants of the command's guard, and
+ * the other processes in the guard's session. With a PID namespace, these are all of the command's processes. Zombies
+ * are omitted.
  */
 record ProcessTree(List<Path> processes) {
 
     private static final Path PROC = Path.of("/proc");
 
-    /** @param state one letter */
+    /**
+     * The relevant fields of the {@code stat} file of a process or thread.
+     *
+     * @param state the one-letter code of its state
+     */
     private record Stat(Path process, long pid, String state, long parent, long session) {
 
-        /** Empty if the process has ended. */
+        /** Reads the {@code stat} file of a process. Returns empty if the process has ended. */
         static Optional<Stat> of(Path process) {
             try {
                 String text = Files.readString(process.resolve("stat"), StandardCharsets.ISO_8859_1);
@@ -53,7 +58,11 @@ record ProcessTree(List<Path> processes) {
         }
     }
 
-    /** @param hasNamespace whether the guard is the child of this process, rather than the process itself */
+    /**
+     * Lists the processes under a session leader, without the guard.
+     *
+     * @param hasNamespace whether the guard is a child of the leader, rather than the leader itself
+     */
     static ProcessTree under(long leader, boolean hasNamespace) throws IOException {
         Map<Long, List<Stat>> children = new HashMap<>();
         Deque<Stat> open = new ArrayDeque<>();
@@ -77,7 +86,10 @@ record ProcessTree(List<Path> processes) {
         return new ProcessTree(found);
     }
 
-    /** A process whose first thread has ended may still have others. */
+    /**
+     * Returns the live threads of a process. All threads are checked, because a process whose main thread has ended may
+     * still have other threads.
+     */
     private static List<Stat> threads(Path process) {
         try {
             return FileTrees.list(process.resolve("task")).stream()
@@ -89,14 +101,14 @@ record ProcessTree(List<Path> processes) {
         }
     }
 
-    /** Whether no thread can run. */
+    /** Returns true if all threads of all processes are stopped. */
     boolean isStopped() {
         return processes.stream()
                 .flatMap(process -> threads(process).stream())
                 .allMatch(thread -> thread.state().equalsIgnoreCase("T"));
     }
 
-    /** The files that are open or mapped for writing, by the paths under which the processes see them. */
+    /** Returns the files that are open or memory-mapped for writing, with the paths at which the processes see them. */
     List<Path> filesBeingWritten() throws IOException {
         List<Path> files = new ArrayList<>();
         for (Path process : processes) {
@@ -127,7 +139,7 @@ record ProcessTree(List<Path> processes) {
                     files.add(Files.readSymbolicLink(descriptor));
                 }
             } catch (NoSuchFileException wasClosed) {
-                // The process is not stopped.
+                // The descriptor was closed in the meantime, which can happen if the process is not stopped.
             }
         }
     }

@@ -1,6 +1,6 @@
 /**
- * Runs commands as processes of this machine: contains them, sets their limits, captures their output, and pauses and
- * ends them with all processes that they have started. Independent of groups.
+ * Runs commands as processes of this machine: isolates them, sets their limits, captures their output, and pauses and
+ * ends them with all processes that they have started. This package does not depend on groups.
  *
  * <p>Read {@link org.consort.scheduler.process.CommandProcess} first.
  */

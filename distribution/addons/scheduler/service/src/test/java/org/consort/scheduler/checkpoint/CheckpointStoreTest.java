@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The directories and archives of jobs on one member. */
+/** Tests the directories and archives of jobs on one member. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class CheckpointStoreTest {
 

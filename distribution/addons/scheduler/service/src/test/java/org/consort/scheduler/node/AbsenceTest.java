@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member with a running job is cut off, and excluded. */
+/** Tests what happens when a member with a running job is partitioned from its group and excluded. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class AbsenceTest {
 
@@ -52,7 +52,7 @@ class AbsenceTest {
 
     private final Map<String, GroupScheduler> schedulers = new TreeMap<>();
 
-    /** Members a and b have a slot. */
+    /** Opens the schedulers, with one slot each at members a and b. Returns the scheduler of c, which has no slot. */
     private Scheduler open(Duration absence) throws IOException {
         open("a", 1, absence);
         open("b", 1, absence);

@@ -12,7 +12,7 @@ import org.consort.scheduler.checkpoint.ArchiveId;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.junit.jupiter.api.Test;
 
-/** Which checkpoints are kept, and where. */
+/** Tests which checkpoints are kept, and at which members. */
 class CheckpointPlacementTest {
 
     private static final Member A = member("a", "10.0.0.1:7800");

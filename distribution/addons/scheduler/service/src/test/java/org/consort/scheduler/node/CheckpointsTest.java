@@ -33,7 +33,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A job starts at member a, and the test writes its checkpoints. A later start prints the newest that it finds. */
+/**
+ * In these tests, a job starts at member a, and the test writes the job's checkpoint files. When the job is started
+ * again, it prints the newest checkpoint that it finds.
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class CheckpointsTest {
 
@@ -53,7 +56,7 @@ class CheckpointsTest {
         members = new TestMembers(folder, slots(1), slots(0), FULL_DISK);
     }
 
-    /** The first start runs a script. */
+    /** Submits the job, whose first start runs the given script, and waits until it is running. */
     private void start(String script) {
         String line = "mkdir " + folder
                 + "/once 2>/dev/null || { cat /dev/null $(ls restart.* 2>/dev/null | tail -n 1); exit; }\n" + script
@@ -100,7 +103,8 @@ class CheckpointsTest {
     void file_that_is_open_for_writing_is_not_saved_as_a_checkpoint_until_it_is_closed() throws Exception {
         start("mkfifo " + folder + "/go; exec 3>restart.2; printf 'first half, ' >&3\n" + "(read word <" + folder
                 + "/go; printf 'second half' >&3) & exec 3>&-");
-        // Nothing else can show that the scheduler has looked, and has not saved it.
+        // Run a second job and wait for its checkpoint. That is the only way to show that the scheduler has had time to
+        // check the first job, and has not saved its open file.
         write(1);
         JobSpec witness =
                 JobSpec.shell("touch restart.1; exec sleep 1000").id("witness").checkpoint("restart.*", 1);
@@ -241,7 +245,7 @@ class CheckpointsTest {
         commit(2);
         flipBit(archives("b").get(1));
 
-        // Unlike a planned stop, this uses up the attempt.
+        // Mark the job as orphaned, which uses up the attempt, unlike a planned stop.
         get(members.table(0).change(ID, job -> JobLifecycle.orphaned(job, JobTable.now())));
         members.leave(0);
 
@@ -329,7 +333,7 @@ class CheckpointsTest {
     void archive_that_the_group_has_no_record_of_is_moved_to_the_orphaned_folder() throws Exception {
         start("");
         commit(1);
-        // An earlier group had a job with the same id.
+        // Simulate an archive from an earlier group that had a job with the same id.
         String name = new ArchiveId(ID, members.table(1).tokenBase() - 1, 0, "0".repeat(64)).fileName();
         Path archive = Files.writeString(folder.resolve("b/checkpoints-work").resolve(name), "a week of work");
 
@@ -351,7 +355,10 @@ class CheckpointsTest {
         return awaitCommitted(step);
     }
 
-    /** The scheduler does not see what this process has open. */
+    /**
+     * Writes a checkpoint file atomically, by renaming it, because the scheduler cannot detect that the test's own
+     * process has a file open.
+     */
     private void write(int step) throws IOException {
         Files.move(Files.writeString(folder.resolve("draft"), "step " + step), directory.resolve("restart." + step));
     }

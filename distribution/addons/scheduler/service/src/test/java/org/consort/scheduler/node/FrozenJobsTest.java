@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads a job as release 0.1 wrote it. Never change this row: if this test fails, so would a user's upgrade. */
+/**
+ * Reads a job's row as release 0.1 wrote it. Never change this row: if this test fails, a user's upgrade would fail
+ * too.
+ */
 class FrozenJobsTest {
 
     private static final String ROW = """

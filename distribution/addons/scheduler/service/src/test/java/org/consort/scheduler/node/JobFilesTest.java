@@ -29,7 +29,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The input and the result of jobs, and members that can't run them. Only member a has a slot. */
+/** Tests the inputs and results of jobs, and members that cannot run a job. Only member a has a slot. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class JobFilesTest {
 
@@ -218,7 +218,7 @@ class JobFilesTest {
         Path attempts = folder.resolve("a/attempts-work");
         members.scheduler(0).resize(slots(0));
         Job queued = get(members.at(2).submit(JobSpec.of("true").id("once")));
-        // The folders of the next starts are taken.
+        // Make the next starts fail, by creating files with the names of their folders.
         for (int later = 1; later < 20; later++) {
             Files.createFile(attempts.resolve("once." + (queued.index() + later)));
         }

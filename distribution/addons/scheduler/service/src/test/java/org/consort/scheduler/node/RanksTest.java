@@ -38,7 +38,10 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members a and b have two slots each. Only a is an operator, so it runs the commands of jobs with several ranks. */
+/**
+ * Tests jobs with several ranks. Members a and b have two slots each. Only a is an operator, so a always runs the main
+ * command of such a job.
+ */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class RanksTest {
 

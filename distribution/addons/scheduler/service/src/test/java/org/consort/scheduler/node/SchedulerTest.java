@@ -47,7 +47,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Schedulers of three members, with real commands. Member c runs none. */
+/** Tests the schedulers of three members, with real commands. Member c has no slots, so it runs no jobs. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class SchedulerTest {
 
@@ -401,7 +401,8 @@ class SchedulerTest {
         Scheduler scheduler = members.at(2);
         get(scheduler.submit(
                 JobSpec.shell("echo up; exec sleep 1000").id("once").at(JobTarget.member("a"))));
-        // A job is listed as running before its command starts. Until then, a closing scheduler gives it back.
+        // Wait for the command's output. A job is listed as running before its command starts, and until that start, a
+        // closing scheduler returns the job to the queue.
         AWAIT.until(
                 "it runs",
                 () -> get(members.at(0).output("once"))

@@ -51,7 +51,7 @@ final class TestMembers implements AutoCloseable {
             Group group = node.join(GroupSettings.named("work")
                     .seeds(seeds())
                     .with("bootstrap.delay.ms", "0")
-                    // On a busy machine, the first use of a cipher takes longer than the default allows.
+                    // On a busy machine, the first use of a cipher takes longer than the default suspicion timeout.
                     .with("suspicion.timeout.ms", "20000")
                     .with("security.operators", operators));
             groups.add(group);
@@ -60,7 +60,10 @@ final class TestMembers implements AutoCloseable {
         }
     }
 
-    /** Encrypts the running group, whose schedulers must refuse jobs until then. */
+    /**
+     * Switches the running group to encryption. Its schedulers must be configured to refuse jobs while the group is
+     * unprotected.
+     */
     void encrypt() {
         AWAIT.until(
                 "all refuse jobs",
@@ -107,7 +110,7 @@ final class TestMembers implements AutoCloseable {
         return new JobTable(group(member));
     }
 
-    /** Waits until the last member sees a job in some state. */
+    /** Waits until a job, as read at the last member, meets the condition, and returns the job. */
     Job await(String id, String what, Predicate<Job> condition) {
         AtomicReference<Job> seen = new AtomicReference<>();
         try {
@@ -125,7 +128,10 @@ final class TestMembers implements AutoCloseable {
         return new Capacity(count, true, 50, 0);
     }
 
-    /** One slot, and a reserve that is in use, but not so far that jobs are paused. */
+    /**
+     * Returns settings with one slot and a disk reserve that exceeds the free space, so that no archive can be stored,
+     * but not by so much that jobs are paused.
+     */
     static Capacity withoutRoomForArchives(Path disk) {
         return new Capacity(1, true, 50, disk.toFile().getUsableSpace() / 2 * 3);
     }
@@ -146,7 +152,7 @@ final class TestMembers implements AutoCloseable {
                         capacity));
     }
 
-    /** Returns when a member has handed its jobs over, as before a planned stop. */
+    /** Makes a member hand its jobs over, as it does before a planned stop, and waits until it has finished. */
     void handOver(int member, Duration limit) {
         AWAIT.until(
                 "it has handed over", () -> scheduler(member).handOver(limit).isEmpty());
@@ -159,7 +165,7 @@ final class TestMembers implements AutoCloseable {
         }
     }
 
-    /** Unpacks the newest archive of a job, at the last member. */
+    /** Fetches the newest archive of a job through the last member, and unpacks it into the directory. */
     Path fetch(String id, Path directory) throws IOException {
         Scheduler scheduler = at(nodes.size() - 1);
         try (OutputStream out = Tar.unpack(Files.createDirectory(directory))) {

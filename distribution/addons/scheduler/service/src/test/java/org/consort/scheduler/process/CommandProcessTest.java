@@ -32,14 +32,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs real processes, in namespaces if this machine has them, and without. */
+/** Runs real processes, both without namespaces and, if this machine supports them, in namespaces. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class CommandProcessTest {
 
     private static final Await AWAIT = Await.real(60_000);
     private static final Containment.Launcher PLAIN = new Containment.Launcher(List.of(), "", List.of());
 
-    /** Ignores SIGTERM, and has neither its environment nor its process group. */
+    /** A command that is hard to kill: it ignores SIGTERM, clears its environment, and leaves its process group. */
     private static final String STUBBORN = "env -i bash -c 'trap \"\" TERM; set -m; sleep 1002 & echo up; wait'";
 
     @TempDir
@@ -253,7 +253,10 @@ class CommandProcessTest {
                 job, new Invocation(spec.command(), Map.of(), directory, attempt.resolve("scratch")), launcher);
     }
 
-    /** A zombie has no command line. */
+    /**
+     * Returns true if a test's {@code sleep} process is still running. Zombies do not count, because they have no
+     * command line.
+     */
     private static boolean isAnyRunning() {
         return ProcessHandle.allProcesses()
                 .anyMatch(process -> process.info().commandLine().orElse("").endsWith("/sleep 1002"));

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A command must not make the node read or write other files. */
+/** Tests that a command cannot trick the node into reading or writing files outside the mailbox. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
 class MailboxTest {
 
