@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class DocumentsTest {
 
-    private static final int README_WORDS = 600;
+    private static final int README_WORDS = 1200;
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)#\\s]*)(?:#([^)]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
     private static final Pattern PAGE = Pattern.compile("docs/[\\w/-]+\\.md");

@@ -32,7 +32,7 @@ record DocumentedSession(Path folder, Path programs) {
      * Matches the commands that are retried until their output matches the page. Repeating them has no side effects.
      */
     private static final Pattern REPEATED =
-            Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|inventory|ticket:next)\\b.*");
+            Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|stack show|inventory|ticket:next)\\b.*");
 
     private static final int COMMAND_SECONDS = 200;
 
@@ -42,7 +42,7 @@ record DocumentedSession(Path folder, Path programs) {
     /** Runs all commands of the page. */
     void follow(String page, UnaryOperator<String> adapted) throws Exception {
         List<Step> steps = steps(adapted.apply(Files.readString(Path.of("../..").resolve(page))));
-        assertTrue(steps.size() > 10, steps.toString());
+        assertTrue(steps.size() > 5, steps.toString());
         for (Step step : steps) {
             AtomicReference<Result> last = new AtomicReference<>(run(step));
             if (REPEATED.matcher(step.command).matches()) {

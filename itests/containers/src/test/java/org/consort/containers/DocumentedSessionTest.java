@@ -48,13 +48,17 @@ class DocumentedSessionTest {
         });
     }
 
+    @Test
+    void the_readme_leads_to_a_group_that_switches_its_stack_through_config_admin() throws Exception {
+        prepareSandbox();
+
+        new DocumentedSession(folder, folder).follow("README.md", page -> page);
+    }
+
     /** The build is the only step of the tutorial that this test skips, because everything is built already. */
     @Test
     void the_tutorial_works_as_documented() throws Exception {
-        homes = Stream.of("a", "b", "c")
-                .map(name -> folder.resolve("sandbox").resolve(name))
-                .toList();
-        program("distribution/consort", "exec " + ConsortScript.distribution().resolve("bin/consort") + " \"$@\"");
+        prepareSandbox();
         String maven = new TemplateBuild(folder.resolve("outsider")).command();
         program("programs/mvn", "case \" $* \" in *' install '*) exit 0 ;; esac\nexec " + maven + " \"$@\"");
         copy(Path.of("../../docs/templates"), folder.resolve("docs/templates"));
@@ -64,6 +68,13 @@ class DocumentedSessionTest {
 
         new DocumentedSession(folder, folder.resolve("programs"))
                 .follow("docs/guide/tutorial.md", page -> page.replace("feature install", offline));
+    }
+
+    private void prepareSandbox() throws IOException {
+        homes = Stream.of("a", "b", "c")
+                .map(name -> folder.resolve("sandbox").resolve(name))
+                .toList();
+        program("distribution/consort", "exec " + ConsortScript.distribution().resolve("bin/consort") + " \"$@\"");
     }
 
     private void program(String name, String script) throws IOException {
