@@ -101,7 +101,7 @@ public interface Group extends Messenger {
             NOT_VOTING,
             /**
              * A callback is blocking on this node, or submissions are waiting for the slow callbacks of some member.
-             * The message names that member.
+             * The message identifies the member or the blocking code.
              */
             SLOW_CALLBACKS,
             /** Writes are throttled until a joiner has caught up or a snapshot has been written. */

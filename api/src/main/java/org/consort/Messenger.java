@@ -19,9 +19,10 @@ import org.osgi.annotation.versioning.ProviderType;
  * }</pre>
  *
  * <p><b>Order.</b> Messages, requests and replies from one member to another are delivered in the order in which they
- * were sent, across all subjects. Accepted messages have no gaps and no duplicates, even if a link breaks or the
- * transport changes. They have no defined order relative to the entries of the log. On the callback thread, a message
- * is delivered after the {@link GroupListener#onView view} that adds its sender, and before the view that removes it.
+ * were sent, across all subjects. Accepted messages, requests and replies have no gaps and no duplicates, even if a
+ * link breaks or the transport changes. They have no defined order relative to the entries of the log. On the callback
+ * thread, a message is delivered after the {@link GroupListener#onView view} that adds its sender, and before the view
+ * that removes it.
  *
  * <p><b>Flow control.</b> A member accepts further messages to a recipient as long as less than 8 MiB of its earlier
  * messages to that recipient are pending. Each message counts as 128 bytes more than its size. Beyond that limit, and

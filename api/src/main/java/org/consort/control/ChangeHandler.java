@@ -5,7 +5,8 @@ import java.util.Set;
 
 /**
  * Executes changes in two steps: prepare, and then commit or rollback. The methods are called on the group's worker
- * threads, so they may block.
+ * threads, so they may block. The exceptions are {@link #resources} and {@link #deterministic}, which are called on the
+ * thread that submits the change.
  *
  * <p>Calls for conflicting changes are made one at a time, in log order, and each call sees the effects of the earlier
  * calls. Changes of one type conflict, unless they have disjoint {@link #resources}. Calls for changes that don't

@@ -160,7 +160,7 @@ public interface Services {
      */
     Registration watch(Consumer<Map<String, ServiceInfo>> listener);
 
-    /** Returns the services that exist at this member, by name. The map is empty before the node has joined. */
+    /** Returns the group's services as known to this member, by name. The map is empty before the node has joined. */
     Map<String, ServiceInfo> list();
 
     /** The default encoding of arguments and results. */

@@ -34,7 +34,7 @@ public interface RegionView {
 
     /**
      * Begins a read, and returns the stamp to pass to {@code validate}. The stamp is odd while an entry is being
-     * written, and even otherwise.
+     * written, {@link #ENDED} if the view is no longer valid, and even otherwise.
      */
     long stamp();
 

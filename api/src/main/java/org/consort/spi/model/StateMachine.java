@@ -17,9 +17,9 @@ import org.consort.spi.protocol.Tally;
  *
  * <p>Methods are called on the group's thread, unless their documentation states otherwise. The group's thread is not
  * always the same Java thread: it changes with the transport, and a timer thread stops a member whose transport has
- * been removed. But the calls never overlap, and each happens before the next. An exception from {@link #apply} is a
- * bug of the model. The member then stops serving the group and reports the failure, because its state can no longer be
- * trusted. If the log is in memory, the member still takes a {@link #snapshot}, which an operator may restore.
+ * gone. But the calls never overlap, and each happens before the next. An exception from {@link #apply} is a bug of the
+ * model. The member then stops serving the group and reports the failure, because its state can no longer be trusted.
+ * If the log is in memory, the member still takes a {@link #snapshot}, which an operator may restore.
  */
 public interface StateMachine {
 

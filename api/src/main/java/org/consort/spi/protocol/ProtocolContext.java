@@ -70,9 +70,9 @@ public interface ProtocolContext {
     void stalled(String why);
 
     /**
-     * Durably records that the group may continue without the given members. A protocol calls this method before it
-     * agrees to a decision that does not need the agreement of those members. If this node loses power afterwards, the
-     * members that were left out learn of the exclusion when the node returns, and do not continue on their own.
+     * Records that the group may continue without the given members. A protocol calls this method before it agrees to a
+     * decision that does not need the agreement of those members. If this node loses power afterwards, the members that
+     * were left out learn of the exclusion when the node returns, and do not continue on their own.
      *
      * <p>A protocol that does not call this method must ignore {@link Protocol#diedInContact}.
      *
@@ -94,7 +94,7 @@ public interface ProtocolContext {
      * electing another leader. The member stays in the view until it is {@linkplain Protocol#suspect suspected}, which
      * takes much longer. The value can change: the host adapts it to the process pauses that the member has measured
      * locally, and to the round-trip time. It does not cover pauses of the caller: a protocol must not count the time
-     * during which its own process was paused. The call does not allocate.
+     * during which it did not run itself, for example because its process was paused. The call does not allocate.
      *
      * @return a positive time in nanoseconds
      */

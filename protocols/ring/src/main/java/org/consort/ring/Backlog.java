@@ -28,7 +28,10 @@ final class Backlog {
 
     private final BacklogLimit limit;
 
-    /** For each rank, the last block number that the member has confirmed as delivered. */
+    /**
+     * By rank, the last block number that a bypassed member has confirmed as delivered. It is {@code EVERYTHING} for
+     * all other members.
+     */
     private final long[] confirmed;
 
     private final List<Entry> entries = new ArrayList<>();

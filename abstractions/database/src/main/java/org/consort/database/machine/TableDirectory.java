@@ -20,7 +20,7 @@ final class TableDirectory {
     private @Nullable Table[] slots = new Table[16];
     private final Map<String, Table> byName = new ConcurrentSkipListMap<>();
 
-    /** Returns the FNV-1a hash of a name (Fowler, Noll, Vo 1991). */
+    /** Hashes a name with FNV-1a (Fowler, Noll, Vo 1991), and then folds the high bits into the low bits. */
     static int hash(byte[] name) {
         int hash = 0x811c9dc5;
         for (byte each : name) {
