@@ -83,7 +83,7 @@ class OutcomeTest {
     }
 
     @Test
-    void handle_receives_the_busy_exception_without_a_completion_exception_wrapper() {
+    void future_handle_callback_gets_the_busy_exception_without_a_completion_exception_wrapper() {
         source.complete(new Outcome.NotExecuted<>(Reason.BUSY, "full"));
 
         assertInstanceOf(
@@ -92,7 +92,7 @@ class OutcomeTest {
     }
 
     @Test
-    void only_temporary_reasons_are_retryable() {
+    void only_temporary_reasons_for_a_not_executed_outcome_are_retryable() {
         assertEquals(
                 List.of(Reason.BUSY, Reason.BLOCKED, Reason.NOT_A_MEMBER),
                 Arrays.stream(Reason.values())

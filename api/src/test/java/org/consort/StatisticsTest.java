@@ -22,7 +22,7 @@ class StatisticsTest {
     private final Statistics statistics = builder.build();
 
     @Test
-    void each_value_is_read_with_its_type() {
+    void numbers_flags_lists_and_histograms_are_read_back_with_their_own_types() {
         assertEquals(7, statistics.number("entries"));
         assertTrue(statistics.flag("suspected", false));
         assertEquals(List.of("a", "b"), statistics.list("voters"));
@@ -31,13 +31,13 @@ class StatisticsTest {
     }
 
     @Test
-    void a_text_is_never_parsed_as_a_number() {
+    void text_statistic_that_looks_like_a_number_cannot_be_read_as_a_number() {
         assertThrows(NoSuchElementException.class, () -> statistics.number("role"));
         assertEquals(-1, statistics.number("role", -1));
     }
 
     @Test
-    void all_values_can_be_formatted() {
+    void to_map_formats_the_values_of_all_types_as_strings() {
         assertEquals(
                 Map.of(
                         "entries",

@@ -65,7 +65,7 @@ class ValuesTest {
     }
 
     @Test
-    void a_later_operation_has_a_greater_receipt() {
+    void receipts_are_ordered_by_epoch_and_then_by_index() {
         assertTrue(new Receipt(1, 9).compareTo(new Receipt(2, 1)) < 0);
         assertTrue(new Receipt(2, 2).compareTo(new Receipt(2, 1)) > 0);
         assertEquals(0, new Receipt(2, 1).compareTo(new Receipt(2, 1)));

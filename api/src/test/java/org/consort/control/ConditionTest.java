@@ -17,7 +17,7 @@ class ConditionTest {
             new Member(0, new MemberId("node-1", 1), Map.of(), Map.of("role", "worker", "zone", "eu west"));
 
     @Test
-    void operator_precedence_is_not_then_and_then_or() {
+    void operator_not_binds_tighter_than_and_which_binds_tighter_than_or() {
         assertTrue(holds("role=worker or role=spare and zone=us"));
         assertFalse(holds("(role=worker or role=spare) and zone=us"));
         assertTrue(holds("not zone=us and role=worker"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class Utf8Test {
 
     @Test
-    void unpaired_surrogates_are_refused_and_pairs_are_kept() {
+    void strings_with_unpaired_surrogates_are_rejected_and_surrogate_pairs_are_preserved() {
         assertThrows(IllegalArgumentException.class, () -> Key.of("a\ud83d"));
         assertThrows(IllegalArgumentException.class, () -> Change.of("type", "\ude00a"));
         assertEquals("a\ud83d\ude00", Key.of("a\ud83d\ude00").toString());

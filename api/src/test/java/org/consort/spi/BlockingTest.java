@@ -53,7 +53,7 @@ class BlockingTest {
     }
 
     @Test
-    void a_wait_times_out_in_a_pool_that_is_stopping() throws Exception {
+    void wait_on_a_fork_join_worker_still_times_out_while_its_pool_is_shutting_down() throws Exception {
         ForkJoinPool pool = new ForkJoinPool(1);
         FutureTask<Boolean> wait = new FutureTask<>(() -> {
             pool.shutdownNow();

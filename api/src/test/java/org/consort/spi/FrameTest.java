@@ -102,7 +102,7 @@ class FrameTest {
     }
 
     @Test
-    void can_be_filled_again_after_clear() {
+    void frame_can_be_filled_again_after_clear() {
         Frame frame = new Frame().putLong(1).putRange(slab, 0, 6);
 
         frame.clear();

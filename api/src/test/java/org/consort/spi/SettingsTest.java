@@ -66,7 +66,7 @@ class SettingsTest {
     }
 
     @Test
-    void flags_are_true_or_false() {
+    void flag_setting_accepts_only_true_or_false_and_uses_the_default_if_missing() {
         assertTrue(settings("f", "true").flag("f", false));
         assertEquals(false, settings("f", " false ").flag("f", true));
         assertTrue(settings("other", "x").flag("f", true));
@@ -74,7 +74,7 @@ class SettingsTest {
     }
 
     @Test
-    void choices_are_lower_case_with_dashes() {
+    void enum_setting_accepts_only_lower_case_names_with_dashes_and_uses_the_default_if_missing() {
         assertEquals(View.Policy.LAST_SURVIVOR, settings("p", "last-survivor").choice("p", View.Policy.MAJORITY));
         assertEquals(View.Policy.MAJORITY, settings("other", "x").choice("p", View.Policy.MAJORITY));
         assertRefused(

@@ -29,7 +29,7 @@ class SlabTest {
     }
 
     @Test
-    void refuses_every_use_after_it_was_freed() {
+    void freed_slab_rejects_every_further_use() {
         Slab slab = Slab.of(ByteBuffer.allocate(8), freed::add);
         slab.release();
 

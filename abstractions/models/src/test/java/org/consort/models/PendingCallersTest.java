@@ -28,7 +28,7 @@ class PendingCallersTest {
         "LAST_SURVIVOR, 1, 4, false",
         "LAST_SURVIVOR, 1, 2, true"
     })
-    void rejection_becomes_unknown_only_if_the_group_may_have_split_since_the_submission(
+    void rejected_request_has_an_unknown_outcome_only_if_the_group_may_have_split_since_its_submission(
             View.Policy policy, long nextTimeline, int nextSize, boolean isUnknown) {
         PendingCallers<String> callers = new PendingCallers<>();
         Outcome.NotExecuted<String> refusal = new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "too many");

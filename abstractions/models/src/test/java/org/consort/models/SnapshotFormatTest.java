@@ -16,7 +16,7 @@ class SnapshotFormatTest {
     private static final SnapshotFormat FORMAT = new SnapshotFormat("test", 7);
 
     @Test
-    void small_and_large_parts_keep_their_order() throws IOException {
+    void small_and_large_snapshot_parts_are_read_back_unchanged_and_in_order() throws IOException {
         Random random = new Random(1);
         byte[][] parts = new byte[200][];
         for (int i = 0; i < parts.length; i++) {

@@ -208,7 +208,7 @@ class AsyncWritesTest {
     }
 
     @Test
-    void waiting_writes_fail_when_the_node_stops() {
+    void queued_and_later_asynchronous_writes_fail_when_the_node_is_killed() {
         map.put("k", 0);
         ExtendedDatabase.of(database)
                 .acquireTurn(LockRequest.exclusive("map.m", Key.of("k")))

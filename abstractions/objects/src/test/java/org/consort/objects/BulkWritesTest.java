@@ -112,7 +112,7 @@ class BulkWritesTest {
                 ConsortExtension.withMembers(1).settings(settings -> settings.with("message.limit.bytes", "4096"));
 
         @Test
-        void a_batch_that_exceeds_the_limit_for_messages_is_split() {
+        void put_all_splits_a_batch_that_exceeds_the_message_size_limit() {
             var small = DistributedMap.of(limited.group("a"), "m", String.class, Integer.class);
             small.putAll(entries(500));
             assertEquals(500, small.size());
@@ -243,7 +243,8 @@ class BulkWritesTest {
     }
 
     @Test
-    void deleting_a_topic_removes_its_row_but_keeps_its_subscribers() throws InterruptedException {
+    void deleting_a_topic_removes_its_database_row_but_subscribers_still_get_later_messages()
+            throws InterruptedException {
         BlockingQueue<Integer> received = new LinkedBlockingQueue<>();
         Topic<Integer> topic = Topic.of(group, "t", Integer.class);
         topic.subscribe(received::add);

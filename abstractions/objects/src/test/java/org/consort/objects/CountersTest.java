@@ -38,7 +38,7 @@ class CountersTest {
     }
 
     @Test
-    void a_missing_counter_is_zero_and_an_overflow_changes_nothing() {
+    void missing_counter_reads_as_zero_and_an_overflowing_increment_is_rejected() {
         DistributedCounter a = DistributedCounter.of(consort.group("a"), "n");
         DistributedCounter b = DistributedCounter.of(consort.group("b"), "n");
         assertEquals(0, a.get());

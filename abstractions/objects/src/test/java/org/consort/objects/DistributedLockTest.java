@@ -223,7 +223,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void blocked_group_listener_neither_expires_a_grant_nor_hides_its_release() {
+    void grant_stays_valid_and_ends_on_unlock_even_while_a_group_listener_blocks() {
         DistributedLock held = lock("a");
         held.lock();
         Grant grant = held.grant();
@@ -275,7 +275,8 @@ class DistributedLockTest {
     }
 
     @Test
-    void holder_that_considers_the_lock_lost_releases_it_even_without_being_excluded() throws InterruptedException {
+    void holder_that_loses_contact_with_the_majority_gives_up_its_lock_even_without_being_excluded()
+            throws InterruptedException {
         lock("a").lock();
         BlockingQueue<String> losses = new LinkedBlockingQueue<>();
         lock("a").grant().onLost(losses::add);
@@ -330,7 +331,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_writer_can_downgrade_while_another_writer_of_its_node_waits() {
+    void write_lock_holder_can_downgrade_to_a_read_lock_while_another_writer_of_its_node_waits() {
         pair("a").writeLock().lock();
         Caller<Long> writer = lockAndUnlock("a");
         Caller.awaitLocks(consort.group("a"), 2);
@@ -420,7 +421,7 @@ class DistributedLockTest {
     }
 
     @Test
-    void a_grant_ends_when_someone_else_releases_its_lock() {
+    void holder_is_notified_of_the_lost_lock_when_someone_else_unlocks_it() {
         lock("a").lock();
         CompletableFuture<String> lost = new CompletableFuture<>();
         lock("a").grant().onLost(lost::complete);

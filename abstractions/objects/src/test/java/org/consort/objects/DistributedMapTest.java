@@ -42,7 +42,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void parallel_merges_lose_no_update() {
+    void concurrent_merge_calls_lose_no_write() {
         Caller.onAll(consort.groups(), 2, group -> () -> {
             Map<String, Long> map = DistributedMap.of(group, "m", String.class, long.class);
             IntStream.range(0, 50).forEach(i -> map.merge("n", 1L, Long::sum));
@@ -70,7 +70,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void local_reads_work_while_the_member_is_cut_off_from_the_group() {
+    void local_reads_succeed_while_the_member_is_cut_off_from_the_group() {
         map("c").put("k", 1L);
         consort.pause("c");
         assertEquals(Map.of("k", 1L), map("c"));
@@ -104,7 +104,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void compute_and_merge_keep_a_time_to_live_and_put_removes_it() {
+    void compute_and_merge_keep_the_time_to_live_of_an_entry_but_put_clears_it() {
         DistributedMap<String, Long> map = map("a");
         DistributedMap<String, Long> expiring = map.withTimeToLive(Duration.ofMillis(100));
         expiring.putAll(Map.of("put", 1L, "merged", 1L, "renewed", 1L));
@@ -118,7 +118,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void empty_keys_records_and_custom_codecs_work() {
+    void empty_string_keys_record_keys_and_custom_codec_values_are_read_back_unchanged() {
         Codec<Instant> seconds = Codec.of(
                 time -> Utf8.encode(String.valueOf(time.getEpochSecond())),
                 bytes -> Instant.ofEpochSecond(Long.parseLong(new String(bytes, StandardCharsets.UTF_8))));
@@ -133,7 +133,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void put_over_a_value_of_another_type_succeeds_but_throws_an_error_that_names_the_key() {
+    void put_over_a_value_of_another_type_stores_the_new_value_but_throws_naming_the_key() {
         map("a").put("k", 1L);
         Map<String, Point> points = DistributedMap.of(consort.group("a"), "m", String.class, Point.class);
         Point point = new Point(1, List.of());
@@ -248,7 +248,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void a_number_is_not_read_as_another_type() {
+    void accessing_a_map_of_longs_with_another_key_or_value_type_is_rejected() {
         Group group = consort.group("a");
         DistributedMap.of(group, "n", Long.class, Long.class).put(1L, 2L);
 

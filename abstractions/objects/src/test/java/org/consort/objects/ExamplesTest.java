@@ -61,7 +61,7 @@ class ExamplesTest {
     }
 
     @Test
-    void lock_with_a_fencing_token_and_a_counter() {
+    void invoice_example_gets_a_counter_value_and_a_fencing_token_under_a_lock() {
         DistributedLock lock = DistributedLock.of(group, "invoices");
         lock.lock();
         try {

@@ -79,7 +79,8 @@ class GroupClientTest {
     }
 
     @Test
-    void closing_the_client_releases_its_locks_permits_and_items_and_fails_waiting_calls() throws InterruptedException {
+    void closing_the_client_releases_its_locks_permits_and_queue_items_and_fails_waiting_calls()
+            throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         DistributedLock others = DistributedLock.of(group, "others");
@@ -181,7 +182,8 @@ class GroupClientTest {
     }
 
     @Test
-    void pending_resignation_still_completes_after_the_client_is_closed() throws InterruptedException {
+    void leader_resignation_pending_while_the_model_is_unloaded_completes_after_the_client_is_closed()
+            throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         Registration candidate = LeaderElection.of(client.group(), "e").run(grant -> events.add("leads"));
@@ -214,7 +216,7 @@ class GroupClientTest {
     }
 
     @Test
-    void the_admin_of_a_closed_client_refuses_requests() {
+    void admin_api_of_a_closed_client_fails_requests_as_not_executed() {
         GroupClient client = new GroupClient(consort.group("a"), "bundle shop");
         GroupAdmin admin = client.group().admin();
         admin.backup(OutputStream.nullOutputStream()).join();
@@ -226,7 +228,7 @@ class GroupClientTest {
     }
 
     @Test
-    void closing_the_client_releases_the_transaction_turn_that_it_holds() throws InterruptedException {
+    void closing_the_client_releases_its_transaction_reservation_on_a_row() throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
         group.get(Database.class).create("t").join();

@@ -51,7 +51,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void candidates_lead_in_turn_without_overlap() throws InterruptedException {
+    void next_remaining_candidate_leads_only_after_the_previous_leader_has_stopped() throws InterruptedException {
         Registration a = run("a", 1);
         Registration b = run("b", 2);
         run("c", 3);
@@ -95,7 +95,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void a_task_that_returns_stays_leader_and_one_that_throws_steps_down() throws InterruptedException {
+    void leader_stays_in_office_if_its_task_returns_and_steps_down_if_its_task_throws() throws InterruptedException {
         CountDownLatch fail = new CountDownLatch(1);
         Registration a = election("a").run(grant -> {
             events.add("a leads");
@@ -126,7 +126,7 @@ class LeaderElectionTest {
                 ConsortExtension.withMembers(2).settings(settings -> settings.with("suspicion.timeout.ms", "600000"));
 
         @Test
-        void leader_is_notified_of_the_loss_immediately_when_its_node_leaves() throws InterruptedException {
+        void leader_is_notified_of_lost_leadership_immediately_when_its_node_leaves() throws InterruptedException {
             LeaderElection.of(patient.group("a"), "e").run(grant -> {
                 grant.onLost(why -> events.add("lost"));
                 events.add("leads");
@@ -139,7 +139,7 @@ class LeaderElectionTest {
     }
 
     @Test
-    void a_task_can_withdraw_its_own_candidate() throws InterruptedException {
+    void leader_task_can_withdraw_its_own_candidacy() throws InterruptedException {
         CompletableFuture<Registration> own = new CompletableFuture<>();
         own.complete(election("a").run(grant -> {
             own.join().close();

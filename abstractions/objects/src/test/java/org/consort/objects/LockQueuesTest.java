@@ -58,7 +58,7 @@ class LockQueuesTest {
     }
 
     @Test
-    void request_limit_per_node_shrinks_in_a_large_group() {
+    void limit_of_lock_requests_per_node_shrinks_in_a_large_group() {
         members = 64;
 
         assertEquals(64, admitted(add("x", HALF)));

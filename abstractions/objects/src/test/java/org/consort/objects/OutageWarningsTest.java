@@ -35,7 +35,7 @@ class OutageWarningsTest {
     }
 
     @Test
-    void standby_call_produces_no_outage_warnings() throws InterruptedException {
+    void call_with_a_standby_deadline_produces_no_outage_warnings() throws InterruptedException {
         assertEquals(List.of(), warnedSeconds(Deadline.forStandby().withGrace()));
     }
 

@@ -137,7 +137,7 @@ class WorkQueueTest {
     }
 
     @Test
-    void a_node_that_leaves_finishes_its_item_and_takes_no_other() throws InterruptedException {
+    void leaving_node_can_acknowledge_its_current_item_but_cannot_take_another() throws InterruptedException {
         queue("a").add(1);
         queue("a").add(2);
         var item = queue("b").take();

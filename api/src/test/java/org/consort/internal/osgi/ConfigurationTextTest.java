@@ -33,7 +33,7 @@ class ConfigurationTextTest {
     }
 
     @Test
-    void typed_values_are_compared_too() throws IOException {
+    void cached_configuration_is_compared_with_typed_integer_and_array_values_in_the_file() throws IOException {
         String text = "port = I\"7800\"\nseeds = [ \\\n  \"a:1\", \\\n  \"b:2\", \\\n]";
         assertTrue(yields(text, Map.of("port", 7800, "seeds", new String[] {"a:1", "b:2"})));
         assertFalse(yields(text, Map.of("port", 7800, "seeds", new String[] {"a:1"})));

@@ -115,7 +115,7 @@ class DocumentsTest {
     }
 
     @Test
-    void the_readme_is_short() {
+    void readme_has_at_most_1200_words_outside_its_examples() {
         int words = readme().replaceAll("(?s)<!--.*?-->|```.*?```", "").strip().split("\\s+").length;
 
         assertTrue(words <= README_WORDS, "README.md has " + words + " words outside its examples");

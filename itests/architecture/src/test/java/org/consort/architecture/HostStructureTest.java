@@ -84,13 +84,13 @@ class HostStructureTest {
             .classes();
 
     @Test
-    void a_package_uses_only_packages_below_it() {
+    void host_package_depends_only_on_packages_in_lower_layers() {
         assertEquals(Set.of(), Dependencies.upwards(host, LAYERS));
     }
 
     /** Without this rule, two folders could depend on each other even though their packages are layered. */
     @Test
-    void the_packages_of_a_folder_are_adjacent_layers() {
+    void host_packages_in_the_same_folder_are_adjacent_in_the_layer_order() {
         List<String> folders = LAYERS.stream()
                 .map(layer -> layer.substring(HOST.length()).replaceFirst("^(\\.[a-z]+)\\..*", "$1"))
                 .toList();
@@ -120,7 +120,7 @@ class HostStructureTest {
     }
 
     @Test
-    void only_the_listed_classes_depend_on_local_member() {
+    void only_the_listed_classes_depend_on_the_local_member_class() {
         Set<String> users = new TreeSet<>();
         Dependencies.uses(host).forEach((user, used) -> {
             if (used.contains(HOST + ".member.LocalMember")) {
@@ -134,7 +134,7 @@ class HostStructureTest {
     }
 
     @Test
-    void a_peer_has_no_public_mutable_field() {
+    void peer_class_has_no_public_mutable_field() {
         assertEquals(
                 List.of(),
                 host.get(HOST + ".kernel.peers.Peer").getFields().stream()
@@ -144,7 +144,7 @@ class HostStructureTest {
     }
 
     @Test
-    void the_rules_catch_planted_violations() {
+    void layer_and_cycle_rules_detect_planted_dependency_violations() {
         JavaClasses both = new ClassFileImporter().importClasses(Left.class, Right.class);
         String left = Left.class.getPackageName();
         String right = Right.class.getPackageName();

@@ -40,7 +40,7 @@ class KernelTest {
     }
 
     @Test
-    void the_kernel_compiles_with_only_the_base_and_the_api() throws IOException {
+    void kernel_compiles_with_only_the_base_packages_and_the_api() throws IOException {
         assertEquals(List.of(), errors("base", "kernel"));
     }
 

@@ -80,7 +80,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void future_get_and_join_are_caught_as_waits_that_may_run_other_tasks() {
+    void waiting_rule_detects_direct_calls_of_future_get_and_join() {
         class Waits {
             @SuppressWarnings("UnusedMethod")
             Supplier<?> twice(CompletableFuture<?> future) throws Exception {
@@ -93,7 +93,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void cycles_are_caught() {
+    void dependency_cycle_between_packages_is_detected() {
         assertEquals(
                 false, Dependencies.cycles(classes(Left.class, Right.class)).isEmpty());
     }
@@ -165,7 +165,7 @@ class PlantedViolationsTest {
     }
 
     @Test
-    void inheritable_test_with_a_sentence_name_needs_no_javadoc_but_a_helper_does() {
+    void protected_test_method_needs_no_javadoc_if_its_name_is_a_sentence_but_a_helper_does() {
         SourceFile test = SourceFile.of("/** Holds. */ public class A { @Test protected void keeps_order() {} }");
         SourceFile helper = SourceFile.of("/** Holds. */ public class A { protected void makes_order() {} }");
         SourceFile word = SourceFile.of("/** Holds. */ public class A { @Test protected void order() {} }");

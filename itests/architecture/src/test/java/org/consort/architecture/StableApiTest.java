@@ -31,7 +31,7 @@ class StableApiTest {
     private final StableApi api = new StableApi(exportedTypes());
 
     @Test
-    void at_most_200_types_are_stable() {
+    void at_most_200_types_belong_to_the_stable_api() {
         assertTrue(
                 api.typeCount() <= TYPE_LIMIT,
                 api.typeCount() + " types are stable, and the limit is " + TYPE_LIMIT

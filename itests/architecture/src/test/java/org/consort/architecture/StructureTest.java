@@ -150,7 +150,7 @@ class StructureTest {
     }
 
     @Test
-    void implementations_export_no_package() {
+    void implementation_bundles_export_no_package() {
         List<Module> implementations = Repository.modules(module -> module.isImplementation()
                 && !module.isSharedBundle()
                 && !module.path().equals(Module.HOST));

@@ -21,7 +21,7 @@ class StyleTest {
             Stream.concat(MAIN.stream(), TESTS.stream()).toList();
 
     @Test
-    void sources_are_found() {
+    void style_checks_find_main_and_test_sources_to_check() {
         assertTrue(MAIN.size() > 40, "only " + MAIN.size() + " main sources found");
         assertTrue(TESTS.size() > 5, "only " + TESTS.size() + " test sources found");
     }
@@ -43,7 +43,7 @@ class StyleTest {
     }
 
     @Test
-    void no_test_sleeps() {
+    void no_test_calls_sleep() {
         List<SourceFile> testCode = new ArrayList<>(TESTS);
         testCode.addAll(
                 Sources.of(Repository.modules(module -> module.path().startsWith("itests/")), Module::mainSources));

@@ -10,7 +10,7 @@ class GapLogTest {
     private final GapLog log = new GapLog();
 
     @Test
-    void gap_counts_with_its_full_length_in_every_time_span_that_it_overlaps() {
+    void delivery_pause_is_reported_with_its_full_length_for_every_time_span_that_it_overlaps() {
         for (long at : List.of(1_000_000L, 1_050_000L, 4_000_000L, 4_500_000L)) {
             log.delivered(at);
         }

@@ -35,7 +35,7 @@ class OrderCheckTest {
     }
 
     @Test
-    void sequence_gap_and_unknown_sender_count_as_misplaced() {
+    void message_after_a_sequence_gap_or_from_an_unknown_sender_is_counted_as_misplaced() {
         take(0, 0, 2);
         take(7, 0);
 

@@ -53,7 +53,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void silence_runs_show_the_victims_recovery_time_and_the_summary_omits_their_variants() throws Exception {
+    void network_cut_results_show_the_recovery_time_and_the_summary_uses_only_the_default_scenario() throws Exception {
         String cut = " work=cut size=1024 n=3 time=15000 ";
         Path results = Files.write(
                 folder.resolve("results"),
@@ -79,7 +79,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void the_summary_uses_the_public_api_although_the_host_is_faster() throws Exception {
+    void summary_shows_the_public_api_result_even_if_the_internal_host_result_is_faster() throws Exception {
         String all = " work=all size=1024 n=3 ";
         Path results = Files.write(
                 folder.resolve("results"),
@@ -99,7 +99,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void idle_nodes_are_compared_even_where_consort_loses() throws Exception {
+    void summary_compares_the_cpu_use_of_idle_nodes_even_where_consort_uses_more() throws Exception {
         Path results = Files.write(
                 folder.resolve("results"),
                 List.of(
@@ -117,7 +117,8 @@ class ResultsPageTest {
     }
 
     @Test
-    void the_warm_up_and_the_early_rate_have_columns_and_a_lucky_run_does_not_displace_a_median() throws Exception {
+    void page_shows_warm_up_time_and_early_rate_and_its_summary_prefers_a_median_to_a_faster_single_run()
+            throws Exception {
         String put = " work=put size=1024 n=3 warm=auto window=1 ";
         Path results = Files.write(
                 folder.resolve("results"),

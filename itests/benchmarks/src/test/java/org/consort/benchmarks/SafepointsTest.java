@@ -38,7 +38,7 @@ class SafepointsTest {
     }
 
     @Test
-    void longest_stop_and_largest_total_per_jvm_count_only_stops_within_the_interval() throws Exception {
+    void longest_pause_and_largest_total_pause_per_jvm_include_only_safepoints_in_the_interval() throws Exception {
         Path one = Files.write(
                 folder.resolve("one"),
                 List.of(

@@ -70,7 +70,7 @@ class CommandCatalogueTest {
     }
 
     @Test
-    void each_example_is_valid() {
+    void example_arguments_of_each_command_are_parsed_without_an_error() {
         installed.commands().all().stream()
                 .filter(command -> !command.example.isEmpty())
                 .forEach(command -> new CommandRunner(

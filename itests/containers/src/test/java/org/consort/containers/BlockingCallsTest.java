@@ -86,7 +86,7 @@ class BlockingCallsTest {
     }
 
     @Test
-    void a_listener_that_waits_for_an_outcome_gets_an_exception() throws Exception {
+    void listener_that_blocks_on_a_future_of_its_own_group_gets_an_exception() throws Exception {
         List<Group> groups = two();
         Group group = groups.get(0);
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();

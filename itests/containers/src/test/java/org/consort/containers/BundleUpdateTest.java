@@ -18,29 +18,29 @@ class BundleUpdateTest {
     private Path folder;
 
     @Test
-    void a_model_is_replaced_20_times_under_load() throws Exception {
+    void model_bundle_is_replaced_20_times_under_load_without_a_view_change_or_leak() throws Exception {
         replaces("consort-control");
     }
 
     @Test
-    void a_protocol_is_replaced_20_times_under_load() throws Exception {
+    void protocol_bundle_is_replaced_20_times_under_load_without_a_view_change_or_leak() throws Exception {
         replaces("consort-ring");
     }
 
     @Test
     @Tag("soak")
-    void leader_based_protocol_is_replaced_20_times_under_load() throws Exception {
+    void leader_based_protocol_bundle_is_replaced_20_times_under_load_without_a_view_change_or_leak() throws Exception {
         replaces("consort-quorum", home -> home.addToGroup("protocol = quorum"));
     }
 
     @Test
-    void a_protocol_that_keeps_its_log_on_disk_is_replaced_20_times_under_load() throws Exception {
+    void durable_protocol_bundle_is_replaced_20_times_under_load_without_a_view_change_or_leak() throws Exception {
         replaces("consort-quorum", home -> home.addToGroup("protocol = quorum", "quorum.storage = durable"));
     }
 
     @Test
     @Tag("soak")
-    void ratis_protocol_with_its_own_threads_is_replaced_10_times_under_load() throws Exception {
+    void ratis_bundle_is_replaced_10_times_under_load_without_a_view_change_or_leak() throws Exception {
         // With a small log, members that join later receive snapshots, and this starts Ratis's static timers.
         replaces("consort-ratis", TIMES / 2, home -> {
             home.deploy(Jars.ratis());
@@ -49,13 +49,13 @@ class BundleUpdateTest {
     }
 
     @Test
-    void a_transport_is_replaced_20_times_under_load() throws Exception {
+    void tcp_transport_bundle_is_replaced_20_times_under_load_without_a_view_change_or_leak() throws Exception {
         replaces("consort-tcp");
     }
 
     @Test
     @Tag("soak")
-    void aeron_transport_with_mapped_files_and_a_driver_is_replaced_20_times_under_load() throws Exception {
+    void aeron_transport_bundle_is_replaced_20_times_under_load_without_a_view_change_or_leak() throws Exception {
         replaces("consort-aeron", home -> home.useTransport("aeron"));
     }
 

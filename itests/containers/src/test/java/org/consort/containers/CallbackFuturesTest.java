@@ -86,7 +86,7 @@ class CallbackFuturesTest {
     }
 
     @Test
-    void a_callback_can_wait_for_another_group() throws Exception {
+    void callback_of_one_group_can_block_on_a_future_of_another_group() throws Exception {
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", "0"))) {
             Group group = node.join(GroupSettings.named("waits"));
             Group other = node.join(GroupSettings.named("other"));

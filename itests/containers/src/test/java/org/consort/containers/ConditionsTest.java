@@ -47,7 +47,7 @@ class ConditionsTest extends ContainerFixture {
     }
 
     @Test
-    void a_component_runs_while_its_node_is_an_active_member() throws Exception {
+    void component_with_a_membership_condition_runs_only_while_its_node_is_an_active_member() throws Exception {
         homes = TestHome.make(folder, "first", "a");
         EmbeddedContainer a = start(homes.get(1));
         a.add(Jars.conditional(folder, "worker", "1.5", "consort/test/member"));

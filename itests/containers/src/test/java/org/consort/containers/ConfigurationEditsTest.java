@@ -176,7 +176,7 @@ class ConfigurationEditsTest extends ContainerFixture {
     }
 
     @Test
-    void rejected_security_edit_shows_in_status_and_removing_the_operators_setting_is_rejected() throws Exception {
+    void status_reports_a_security_edit_that_cannot_be_applied_and_a_removed_operators_setting() throws Exception {
         form("a");
         TestHome home = homes.get(0);
         EmbeddedContainer node = running.get(home);

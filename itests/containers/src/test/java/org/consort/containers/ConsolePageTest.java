@@ -99,7 +99,7 @@ class ConsolePageTest {
 
     @Test
     @NeedsAddons
-    void a_job_shows_its_attempt_its_last_checkpoint_and_missing_copies() throws Exception {
+    void job_is_shown_with_its_attempt_its_last_checkpoint_and_missing_checkpoint_copies() throws Exception {
         node.showJobs("""
                 {"count": 1, "jobs": [{"id": "melt", "state": "RUNNING", "why": "resumed from restart.400", "command": ["./run.sh"], "place": 2,
                  "submitted": "2026-12-17T10:00:00Z", "attempt": 2, "attempts": 5, "ranks": 4, "slots": {"a": 2, "c": 2}, "copies": 2,

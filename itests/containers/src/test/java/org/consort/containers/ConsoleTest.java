@@ -28,7 +28,7 @@ class ConsoleTest extends ContainerFixture {
             List.of("<img src=x onerror=alert(1)>", "\"'&limit=1#%", "\u202egnp.exe", "W".repeat(250));
 
     @Test
-    void user_switches_the_stack_and_sees_a_member_crash_the_locks_and_a_blocked_group() throws Exception {
+    void web_console_switches_the_stack_and_shows_a_crashed_member_the_locks_and_a_blocked_group() throws Exception {
         int port = TestHome.freePort();
         // Start the browser first, so that no containers are started if the browser is missing.
         try (Browser browser = new Browser()) {

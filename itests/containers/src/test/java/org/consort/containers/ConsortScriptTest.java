@@ -114,7 +114,7 @@ class ConsortScriptTest {
      * in the new home's {@code etc} folder, which then looked as if it were fully populated.
      */
     @Test
-    void a_user_without_a_home_directory_gets_the_whole_configuration() throws Exception {
+    void create_writes_all_configuration_files_even_if_the_user_has_no_home_directory() throws Exception {
         Path home = folder.resolve("new");
         ConsortScript.run(Map.of("HOME", "", "XDG_CONFIG_HOME", ""), "create", "--home", home.toString(), "--name", "a")
                 .expect(0);

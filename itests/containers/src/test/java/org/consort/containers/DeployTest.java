@@ -70,7 +70,7 @@ class DeployTest extends ContainerFixture {
 
     /** Uses the unmodified distribution, because the start order decides which bundle manages {@code deploy/}. */
     @Test
-    void a_jar_that_is_present_at_the_start_is_managed_like_any_other() throws Exception {
+    void jar_present_in_deploy_at_startup_overrides_the_shipped_bundle_until_the_jar_is_deleted() throws Exception {
         TestHome home = singleHome();
         String version;
         try (JarFile shipped = new JarFile(Jars.of(NAME).toFile())) {

@@ -224,7 +224,7 @@ class DeploymentTest {
 
     /** Fails if {@code systemd-analyze} is not installed. */
     @Test
-    void systemd_accepts_the_unit() throws Exception {
+    void systemd_accepts_the_shipped_unit_file() throws Exception {
         Path unit = folder.resolve("consort.service");
         Files.writeString(
                 unit,

@@ -33,7 +33,7 @@ class DocumentedSessionTest {
     }
 
     @Test
-    void the_scheduler_works_as_documented() throws Exception {
+    void commands_in_the_scheduler_guide_print_the_documented_output() throws Exception {
         List<TestHome> made = TestHome.make(folder, "a", "b", "c");
         homes = made.stream().map(home -> folder.resolve(home.name())).toList();
         program("bin/consort", "exec " + ConsortScript.distribution().resolve("bin/consort") + " \"$@\"");
@@ -57,7 +57,7 @@ class DocumentedSessionTest {
 
     /** The build is the only step of the tutorial that this test skips, because everything is built already. */
     @Test
-    void the_tutorial_works_as_documented() throws Exception {
+    void commands_in_the_tutorial_print_the_documented_output() throws Exception {
         prepareSandbox();
         String maven = new TemplateBuild(folder.resolve("outsider")).command();
         program("programs/mvn", "case \" $* \" in *' install '*) exit 0 ;; esac\nexec " + maven + " \"$@\"");

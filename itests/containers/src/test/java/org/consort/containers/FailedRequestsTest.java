@@ -59,7 +59,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void a_mistyped_name_is_rejected_with_the_error_code_of_the_model() throws Exception {
+    void request_for_an_unknown_table_region_or_agreement_is_rejected_with_the_models_error_code() throws Exception {
         Group group = joined();
         Database database = group.get(Database.class);
         result(database.create("orders"));
@@ -102,7 +102,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void a_proposal_fails_after_the_node_has_left() throws Exception {
+    void proposing_a_value_to_an_agreement_fails_after_the_node_has_left() throws Exception {
         Group group = joined();
         Agreement<Double> load = group.get(Equilibrium.class).agreement("load", new Average(1));
         result(load.open());

@@ -119,7 +119,7 @@ class FeatureCommandsTest {
     }
 
     @Test
-    void remote_commands_send_local_files_and_report_each_member() throws Exception {
+    void remote_feature_commands_upload_local_files_and_report_the_result_at_each_member() throws Exception {
         write("shop", 1, "org.osgi.framework", JAR_BYTES);
         consort("feature install src/shop.json --at " + SERVERS.get(0))
                 .expect(1)

@@ -136,7 +136,7 @@ class FeaturesTest {
 
     @ParameterizedTest
     @EnumSource(names = {"BLOCK", "IGNORE_INTERRUPTS"})
-    void blocking_activator_causes_a_rollback(Behaviour blocking) throws Exception {
+    void bundle_activator_that_blocks_causes_the_deployment_to_roll_back(Behaviour blocking) throws Exception {
         TestFeature next = next("shop");
         Path order = middle.order(next, blocking);
 
@@ -184,7 +184,7 @@ class FeaturesTest {
     }
 
     @Test
-    void member_killed_during_an_update_restarts_with_the_previous_version_and_its_data() throws Exception {
+    void member_killed_during_a_feature_update_restarts_with_the_previous_version_and_its_data() throws Exception {
         for (Path area : dataAreas(youngest)) {
             Files.writeString(Files.createDirectories(area).resolve("orders"), "two chairs");
         }

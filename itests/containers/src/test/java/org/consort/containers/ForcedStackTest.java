@@ -39,7 +39,7 @@ class ForcedStackTest extends ContainerFixture {
     }
 
     @Test
-    void a_blocked_group_continues_by_force_and_admits_returning_members() throws Exception {
+    void blocked_group_can_be_forced_to_continue_and_then_readmits_its_missing_members() throws Exception {
         TestHome a = homes.get(0);
         TestHome b = homes.get(1);
         TestHome c = homes.get(2);

@@ -118,7 +118,7 @@ class FrozenFilesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void node_recovers_from_the_log_of_each_release(Path release) throws Exception {
+    void node_recovers_from_the_log_files_written_by_each_consort_release(Path release) throws Exception {
         copy(release.resolve(LOG), log);
 
         assertServesEverything();
@@ -126,7 +126,7 @@ class FrozenFilesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void node_restores_the_backup_of_each_release(Path release) throws Exception {
+    void node_restores_the_backup_written_by_each_consort_release(Path release) throws Exception {
         Files.copy(release.resolve("backup"), log.resolve("backup"));
 
         assertServesEverything();

@@ -85,7 +85,7 @@ class FullDiskDeploymentTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {0, 1_000_000, 4_000_000})
-    void update_rolls_back_if_a_disk_is_full_before_the_bundles_are_installed(int freeBytes) throws Exception {
+    void feature_update_rolls_back_if_a_disk_is_full_before_the_bundles_are_installed(int freeBytes) throws Exception {
         try (RandomAccessFile filler = new RandomAccessFile(fill(youngest).toFile(), "rw")) {
             filler.setLength(filler.length() - freeBytes);
         }
@@ -105,7 +105,7 @@ class FullDiskDeploymentTest {
     }
 
     @Test
-    void update_commits_if_a_disk_fills_just_before_the_commit() throws Exception {
+    void feature_update_commits_even_if_a_disk_fills_just_before_the_commit() throws Exception {
         updateAndFill(oldest, youngest).expect(0);
 
         assertRunsAlsoAfterRestart(next, youngest);

@@ -38,8 +38,8 @@ class FullDiskJoinTest {
     private volatile boolean slow = true;
 
     @Test
-    void a_slow_joiner_reports_the_full_disk_of_its_sponsor_and_joins_when_it_is_fast(@TempDir Path folder)
-            throws Exception {
+    void joiner_reports_its_sponsors_full_disk_while_it_receives_slowly_and_joins_once_it_speeds_up(
+            @TempDir Path folder) throws Exception {
         GroupSettings settings =
                 GroupSettings.named("g").with("bootstrap.delay.ms", "0").with("transfer.window.bytes", "524288");
         try (JvmEnvironment full = new JvmEnvironment("a", folder.resolve("a"), false);

@@ -30,7 +30,7 @@ class GuideExamplesTest {
     }
 
     @Test
-    void every_version_is_installed_once_and_in_order() throws Exception {
+    void control_example_installs_every_version_once_and_in_order_although_a_member_is_killed() throws Exception {
         String result = runAndKill("control", "runs 10.0");
 
         assertEquals(
@@ -38,7 +38,7 @@ class GuideExamplesTest {
     }
 
     @Test
-    void every_seat_is_sold_and_paid_for_once() throws Exception {
+    void database_example_sells_and_bills_every_seat_once_although_a_member_is_killed() throws Exception {
         String result = runAndKill("database", "sees 150 seats sold");
 
         int sold = 0;

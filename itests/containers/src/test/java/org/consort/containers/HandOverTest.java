@@ -23,7 +23,8 @@ class HandOverTest {
     }
 
     @Test
-    void a_stop_shows_its_progress_and_ends_although_the_job_ignores_sigterm(@TempDir Path folder) throws Exception {
+    void stopping_a_node_shows_the_job_hand_over_and_completes_although_the_job_survives_sigterm(@TempDir Path folder)
+            throws Exception {
         TestHome home = TestHome.make(folder, "a").get(0);
         home.configure("org.consort.scheduler-test", "group = test", "slots = 1", "unprotected = true");
         home.addToGroup("protocol = quorum", "quorum.storage = durable");

@@ -47,7 +47,7 @@ class JavadocExampleTest {
     }
 
     @Test
-    void the_example_works_as_documented() throws IOException {
+    void replicated_counter_from_the_javadoc_example_sums_the_calls_made_through_its_proxy() throws IOException {
         int port = TestHome.freePort();
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", String.valueOf(port)))) {
             Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + port));

@@ -53,7 +53,7 @@ class LargeServiceTest {
     }
 
     @Test
-    void the_state_survives_a_rolling_restart_and_a_full_stop_without_a_replay() throws Exception {
+    void service_state_survives_a_restart_of_one_or_all_nodes_without_executing_calls_again() throws Exception {
         try (ProcessCluster cluster = ProcessCluster.onLoopback()) {
             NodeProcess[] nodes = {start(cluster, 0), start(cluster, 1), start(cluster, 2)};
             for (NodeProcess node : nodes) {

@@ -59,7 +59,7 @@ class MessagingTest {
 
     @Test
     @Tag("soak")
-    void nothing_is_lost_or_reordered_on_any_encrypted_transport() throws Exception {
+    void no_direct_message_is_lost_or_reordered_while_an_encrypted_group_switches_transports() throws Exception {
         List<Group> groups = start();
         List<Future<?>> workers = new ArrayList<>();
         for (Group group : groups) {

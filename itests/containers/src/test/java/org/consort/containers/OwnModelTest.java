@@ -24,7 +24,7 @@ class OwnModelTest extends ContainerFixture {
     private static final String WRITER = "w".repeat(32);
 
     @Test
-    void a_bundle_in_deploy_adds_a_command_and_a_route_with_its_access_rule() throws Exception {
+    void bundle_in_the_deploy_folder_adds_a_command_and_an_http_route_with_its_access_rule() throws Exception {
         TemplateBuild build = new TemplateBuild(folder, "abstraction");
         build.maven("verify", "-Dconsort.scale=0.05").expect(0).prints("CounterContractTest");
         homes = TestHome.make(folder, "a", "b");

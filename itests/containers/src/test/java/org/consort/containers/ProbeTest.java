@@ -79,7 +79,7 @@ class ProbeTest extends ContainerFixture {
      * or a node waited 5 s for its port.
      */
     @Test
-    void the_server_moves_to_another_port_and_stops_without_delay_or_error() throws Exception {
+    void http_server_moves_to_a_newly_configured_port_and_stops_without_delay_or_error() throws Exception {
         TestHome home = singleHome();
         for (int start = 0; start < 3; start++) {
             int first = TestHome.freePort();

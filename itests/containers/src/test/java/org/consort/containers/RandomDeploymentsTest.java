@@ -109,7 +109,7 @@ class RandomDeploymentsTest {
     }
 
     @Test
-    void all_members_run_what_was_reported_to_the_submitters_whenever_the_group_is_idle() throws Exception {
+    void after_random_deployments_and_faults_all_members_run_the_features_reported_as_committed() throws Exception {
         System.out.println("features: seed " + SEED + " (-Dconsort.seed), homes in " + folder);
         // Create the class data sharing archive, which shortens each restart.
         ConsortScript.run("prepare").expect(0);

@@ -20,7 +20,7 @@ class RatisSwitchTest extends ContainerFixture {
     private static final Pattern PAUSE = Pattern.compile(" pause=(\\d+)");
 
     @Test
-    void twenty_rounds_with_killed_leaders_and_joins_deliver_each_line_once() throws Exception {
+    void twenty_rounds_of_switches_to_and_from_ratis_with_killed_leaders_deliver_each_message_once() throws Exception {
         homes = TestHome.create(folder, "a", "b", "c");
         try (LineLoad load = new LineLoad(folder)) {
             for (TestHome home : homes) {

@@ -68,7 +68,7 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void a_sole_member_keeps_its_data_when_it_rejoins_with_a_lower_version() throws Exception {
+    void sole_member_keeps_its_data_when_it_rejoins_with_an_older_version_of_the_database_bundle() throws Exception {
         homes = TestHome.make(folder, "a");
         Files.writeString(
                 homes.get(0).folder().resolve("etc/org.consort.group-test.cfg"),
@@ -144,7 +144,7 @@ class RefreshTest extends ContainerFixture {
     @ValueSource(strings = {"a", "a b c"})
     @Tag("full")
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
-    void data_survives_a_refresh_of_each_bundle_in_turn(String names) throws Exception {
+    void database_contents_survive_an_osgi_refresh_of_each_bundle(String names) throws Exception {
         start(names.split(" "));
         for (String bundle : members.get(0).bundleNames()) {
             refresh(bundle);
@@ -153,7 +153,7 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void the_data_is_dropped_when_the_container_stops() throws Exception {
+    void in_memory_data_kept_across_a_bundle_refresh_is_dropped_when_the_container_stops() throws Exception {
         start("a");
         refresh("consort-host");
         members.get(0).close();

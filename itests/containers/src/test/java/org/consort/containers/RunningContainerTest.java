@@ -40,7 +40,7 @@ class RunningContainerTest {
 
     @Test
     @Order(1) // Runs first, because it expects the initial stack.
-    void the_shell_shows_the_group_and_submits_to_it() throws Exception {
+    void shell_commands_show_the_groups_state_and_submit_a_message() throws Exception {
         home.run("shell", "group", "list").expect(0).prints(TestHome.GROUP).prints("ACTIVE");
         home.run("shell", "group members --json").expect(0).prints("\"name\":\"a\"");
         home.run("shell", "group view").expect(0).prints("MAJORITY");
@@ -82,7 +82,7 @@ class RunningContainerTest {
     }
 
     @Test
-    void random_bytes_on_the_port_are_harmless() throws Exception {
+    void node_keeps_accepting_messages_after_random_bytes_are_sent_to_its_port() throws Exception {
         byte[] noise = new byte[1 << 16];
         new Random(42).nextBytes(noise);
 

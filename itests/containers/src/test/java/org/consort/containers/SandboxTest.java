@@ -36,7 +36,7 @@ class SandboxTest {
     }
 
     @Test
-    void a_sandbox_starts_serves_clients_and_stops() throws Exception {
+    void sandbox_command_starts_a_local_group_that_serves_client_commands_and_can_be_stopped() throws Exception {
         sandbox("--wait", "120", "--members", "2")
                 .expect(0)
                 .prints("a group of 2 formed")

@@ -155,7 +155,7 @@ class ServiceCallsTest {
     }
 
     @Test
-    void a_read_only_call_that_goes_through_the_log_ejects_no_replica() {
+    void read_only_call_that_goes_through_the_log_ejects_no_replica_although_their_results_differ() {
         for (String node : List.of("a", "b")) {
             replicate(node, "active");
             services(node).ready("counter").join();

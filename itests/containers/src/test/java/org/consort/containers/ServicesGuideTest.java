@@ -41,7 +41,7 @@ class ServicesGuideTest {
     }
 
     @Test
-    void the_second_release_keeps_the_orders_of_the_first_release() throws Exception {
+    void second_release_of_the_shop_example_keeps_the_orders_taken_by_the_first_release() throws Exception {
         install(firstRelease());
         runSession("shop-first");
 
@@ -51,7 +51,7 @@ class ServicesGuideTest {
 
     @Test
     @Tag("full")
-    void the_second_release_does_not_serve_after_a_crash_until_the_first_release_has_run() throws Exception {
+    void after_a_crash_the_shop_example_refuses_its_new_release_until_the_old_one_has_run_again() throws Exception {
         install(firstRelease());
         try (NodeProcess crashing = shop().start()) {
             crashing.send("tea 10");

@@ -21,7 +21,7 @@ class ServicesTest extends ContainerFixture {
     private static final String NODE = "org.consort.node";
 
     @Test
-    void a_configured_container_offers_its_group_transport_protocol_and_models() throws Exception {
+    void container_registers_its_group_transport_protocol_and_models_as_osgi_services() throws Exception {
         EmbeddedContainer container = embed(TestHome.make(folder, "a").get(0));
 
         container.awaitService("org.consort.Group", "(consort.group=test)");
@@ -33,7 +33,7 @@ class ServicesTest extends ContainerFixture {
     }
 
     @Test
-    void new_node_configuration_restarts_the_node_only_until_it_has_formed_a_group() throws Exception {
+    void node_configuration_edit_restarts_a_joining_node_but_is_only_reported_once_it_is_a_member() throws Exception {
         List<TestHome> homes = TestHome.make(folder, "b", "a");
         // This node is not the first seed, so it has no group state until the other node starts.
         TestHome home = homes.get(1);

@@ -181,7 +181,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void a_client_that_closes_its_output_is_not_granted_the_lock() throws Exception {
+    void waiting_client_that_half_closes_its_connection_gets_504_and_is_not_granted_the_lock() throws Exception {
         read("PUT", "/tables/half", "");
         String lock = LOCK.replace("\"t\"", "\"half\"");
         JsonNode held = read("POST", "/locks", lock);
@@ -195,7 +195,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void the_body_of_a_request_for_a_stream_is_ignored() throws Exception {
+    void request_for_an_event_stream_is_served_even_if_it_has_a_body() throws Exception {
         assertTrue(readUntil(send("GET", "/pulse", 1, "x"), "\r\n\r\n").contains("text/event-stream"));
     }
 

@@ -138,8 +138,8 @@ class StockFrameworksTest {
     @ParameterizedTest
     @CsvSource({"felix, felix-cache", "equinox, configuration/org.eclipse.osgi"})
     @Tag("full")
-    void a_group_changes_its_stack_and_keeps_its_data_when_the_cache_is_cleaned(String framework, String cache)
-            throws Exception {
+    void group_changes_its_stack_and_keeps_its_data_when_the_osgi_framework_cache_is_deleted(
+            String framework, String cache) throws Exception {
         run(BARE_FELIX + "cp \"$STOCK\"/org.eclipse* .\n" + step(GUIDE, framework + "-install") + "cd load\n"
                 + step(GUIDE, "configure"));
         Console node = start(".", step(GUIDE, framework + "-start"));

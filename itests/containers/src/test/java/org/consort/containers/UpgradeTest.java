@@ -186,7 +186,7 @@ class UpgradeTest {
     }
 
     @Test
-    void upgrade_by_root_checks_another_users_node_whether_or_not_its_home_is_specified() throws Exception {
+    void upgrade_by_root_refuses_to_stop_another_users_node_that_has_the_only_copy_of_the_data() throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         consort("stop").expect(0);
         home = Files.createDirectory(folder.resolve("home"));

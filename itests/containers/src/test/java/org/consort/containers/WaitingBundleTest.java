@@ -19,7 +19,7 @@ class WaitingBundleTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void the_node_joins_rejoins_and_stops_while_a_bundle_waits() throws Exception {
+    void node_joins_rejoins_and_stops_while_another_bundle_blocks_in_a_service_listener() throws Exception {
         TestHome home = singleHome();
         Path file = home.folder().resolve("etc/" + GROUP + ".cfg");
         String good = Files.readString(file) + "\nleave.grace.ms = 100\n";

@@ -113,7 +113,7 @@ class ConsortExtensionTest {
         }
 
         @Test
-        void a_kill_fails_the_requests_of_a_paused_member() {
+        void killing_a_paused_member_fails_its_pending_requests() {
             consort.pause("c");
             CompletableFuture<Receipt> waiting = submit("c");
             consort.kill("c");

@@ -119,7 +119,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void uninstalling_a_model_that_is_already_being_enabled_is_treated_as_a_bundle_update() {
+    void member_that_uninstalls_a_model_while_it_is_being_enabled_stays_and_catches_up_on_reinstall() {
         cluster.startAll("a", "b");
         MemberId self = cluster.group("b").self();
         install("a", "b");
@@ -144,7 +144,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void member_continues_if_the_model_is_uninstalled_while_the_version_raise_is_delayed() {
+    void member_keeps_delivering_if_it_uninstalls_a_model_while_the_entry_that_enables_it_is_delayed() {
         cluster.settings = cluster.settings.with("suspicion.timeout.ms", "20000");
         cluster.startAll("a", "b");
         cluster.submit("a", "before");
@@ -226,7 +226,7 @@ class AddedModelTest extends Scenarios {
     }
 
     @Test
-    void partition_side_that_yields_loses_the_model_that_it_added() {
+    void model_added_on_one_side_of_a_partition_is_lost_when_that_side_adopts_the_other_timeline() {
         useLastSurvivorPolicy();
         cluster.startAll("a", "b", "c");
         isolateC();
@@ -243,7 +243,7 @@ class AddedModelTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_backup_needs_the_model_only_if_the_group_had_it(boolean isAdded) {
+    void restoring_a_backup_requires_an_added_model_only_if_the_backed_up_group_had_it(boolean isAdded) {
         cluster.startAll("a");
         cluster.submit("a", "before");
         install("a");

@@ -21,7 +21,7 @@ class BankTest {
     private static final long READ_WHILE_REPLACED = 1838565492179973L;
 
     @Test
-    void bank_workload_passes_fixed_seeds() {
+    void bank_workload_violates_no_database_guarantee_with_fixed_random_seeds() {
         int[] done = new int[3];
         Seeds.fixed(60).forEach(seed -> {
             BankWorkload bank = new BankWorkload(seed, BankFlaw.NONE);
@@ -46,7 +46,7 @@ class BankTest {
 
     @Test
     @Tag("full")
-    void bank_workload_passes_fresh_seeds() {
+    void bank_workload_violates_no_database_guarantee_with_fresh_random_seeds() {
         Seeds.fresh("bank", 10).forEach(seed -> pass(new BankWorkload(seed, BankFlaw.NONE), seed));
     }
 

@@ -39,7 +39,7 @@ class BarrierLossTest {
     private static final long MILLIS = 11_000;
 
     @Test
-    void every_survivor_learns_that_a_party_has_died() {
+    void barrier_wait_fails_at_every_surviving_party_when_another_party_crashes() {
         int[] survivors = new int[1];
         Seeds.fixed(20).forEach(seed -> {
             Workload workload = new Workload(seed);

@@ -40,7 +40,7 @@ class BundleUpdatesTest {
      * A, continued without it. This is the only way to violate the majority policy.
      */
     @Test
-    void ports_closed_for_a_transport_update_are_not_taken_as_proof_of_a_crash() {
+    void ports_closed_while_a_transport_bundle_is_replaced_are_not_taken_as_proof_of_a_crash() {
         for (long seed = 1; seed <= Seeds.scaled(10); seed++) {
             RingRuns.whole(Schedule.quiet(seed, 3)
                             .load(new Schedule.Load(2_000, 5_000, 100, 1))
@@ -62,7 +62,7 @@ class BundleUpdatesTest {
     }
 
     @Test
-    void one_of_two_members_may_leave_after_a_failed_update() {
+    void group_of_two_keeps_its_guarantees_if_a_member_leaves_after_a_failed_bundle_replacement() {
         LongStream.of(1841327935320461L, 1841327935320468L, 1841327935320558L).forEach(RingRuns.REPLACED::pass);
     }
 
@@ -72,7 +72,7 @@ class BundleUpdatesTest {
      * neither enter the new epoch nor rejoin.
      */
     @Test
-    void a_member_that_only_the_old_epoch_has_excluded_rejoins() {
+    void partitioned_member_rejoins_if_the_old_epoch_excluded_it_but_the_new_epoch_still_lists_it() {
         RingRuns.REPLACED.pass(1841541606759426L);
         for (int cutMillis = 100; cutMillis < 130; cutMillis++) {
             RingRuns.whole(Schedule.quiet(cutMillis, 3)
@@ -91,7 +91,7 @@ class BundleUpdatesTest {
      * C's older state.
      */
     @Test
-    void a_member_that_rejoins_after_a_failed_update_retains_its_state() {
+    void member_that_rejoins_after_a_failed_bundle_replacement_retains_its_state() {
         QuorumRuns.REPLACED.pass(1841578823746808L);
         for (int crashMillis = 700; crashMillis < 800; crashMillis += 20) {
             RingRuns.whole(Schedule.quiet(crashMillis, 3)
@@ -109,7 +109,7 @@ class BundleUpdatesTest {
      * its state when it left. The group was then bootstrapped again.
      */
     @Test
-    void last_surviving_member_stays_in_the_group_after_a_failed_update() {
+    void last_surviving_member_stays_in_the_group_after_a_failed_bundle_replacement() {
         RingRuns.REPLACED.pass(1841578823746909L);
     }
 
@@ -118,7 +118,7 @@ class BundleUpdatesTest {
      * answers that it collected in the meantime.
      */
     @Test
-    void a_leaving_member_submits_the_answers_that_it_collects() {
+    void member_whose_leave_is_delayed_by_a_bundle_replacement_still_submits_its_collected_answers() {
         RingRuns.REPLACED.pass(1798402606401616L);
     }
 
@@ -127,7 +127,7 @@ class BundleUpdatesTest {
      * new epoch, which could not be recovered without them.
      */
     @Test
-    void members_that_crash_during_a_protocol_update_get_the_end_of_the_old_epoch() {
+    void members_that_crash_while_a_protocol_bundle_is_replaced_learn_that_the_old_epoch_has_ended() {
         QuorumRuns.REPLACED_DURABLE.pass(1841583019019561L);
     }
 
@@ -138,23 +138,23 @@ class BundleUpdatesTest {
                 50001146, 50002262, 50014559, 50015913, 50016696, 50018201, 50027389, 50032867, 50036487, 50036906,
                 50037599, 50038630, 60005002, 60008059, 94499
             })
-    void seeds_that_failed_in_the_past_pass(long seed) {
+    void quorum_keeps_its_guarantees_while_modules_are_replaced_with_random_seeds_that_once_failed(long seed) {
         QuorumRuns.REPLACED.pass(seed);
     }
 
     @Test
-    void ring_passes_fixed_seeds_while_modules_are_replaced() {
+    void ring_keeps_its_guarantees_while_modules_are_replaced_with_fixed_random_seeds() {
         LongStream.rangeClosed(1, SEEDS).forEach(RingRuns.REPLACED::pass);
     }
 
     @Test
-    void fixed_seeds_pass_while_stacks_change_and_modules_are_replaced() {
+    void group_keeps_its_guarantees_while_stacks_change_and_modules_are_replaced_with_fixed_random_seeds() {
         LongStream.rangeClosed(1, SEEDS).forEach(QuorumRuns.REPLACED::pass);
     }
 
     @Test
     @Tag("full")
-    void ring_passes_fresh_seeds_while_modules_are_replaced() {
+    void ring_keeps_its_guarantees_while_modules_are_replaced_with_fresh_random_seeds() {
         Seeds.fresh("replaced", 20).forEach(RingRuns.REPLACED::pass);
     }
 }

@@ -74,13 +74,13 @@ class DamagedDisksTest {
     /** Regression test: recovery reused a Raft term that the damaged disk had lost. */
     @ParameterizedTest
     @ValueSource(longs = {263, 409})
-    void seeds_that_failed_in_the_past_pass(long seed) {
+    void writes_on_an_intact_disk_are_served_or_preserved_with_random_seeds_that_once_failed(long seed) {
         run(seed);
     }
 
     @Test
     @Tag("full")
-    void schedules_cover_the_served_saved_and_refused_cases() {
+    void random_runs_cover_writes_being_served_writes_being_saved_to_a_file_and_a_refusal_to_join() {
         Set<Ending> seen = EnumSet.noneOf(Ending.class);
         for (long seed = 1; seed <= 300 && seen.size() < Ending.values().length; seed++) {
             seen.add(run(seed));

@@ -150,7 +150,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void subjects_have_their_own_receivers_and_share_one_order() {
+        void each_subject_has_one_receiver_and_messages_on_different_subjects_arrive_in_sending_order() {
             cluster.startAll("a", "b");
             List<String> seen = new ArrayList<>();
             Messenger other = cluster.group("b").subject("other");
@@ -251,7 +251,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void replies_that_wait_for_a_stuck_callback_thread_are_limited() {
+        void request_fails_as_unknown_once_replies_queued_for_a_stuck_callback_thread_fill_their_memory() {
             cluster.startAll("a", "b");
             ByteBuffer reply = ByteBuffer.allocate(16 * MIB);
             receiveAt("b", request -> request.reply(reply));
@@ -279,7 +279,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void cancelled_requests_do_not_count_against_the_limit() {
+        void cancelling_a_request_frees_its_place_in_the_limit_on_pending_requests() {
             cluster.startAll("a", "b");
             receiveAt("b", request -> {});
             List<CompletableFuture<ByteBuffer>> calls = Stream.generate(
@@ -336,7 +336,7 @@ class DirectMessagesTest {
         }
 
         @Test
-        void a_joiner_can_be_asked_as_soon_as_it_is_in_the_view() {
+        void joiner_answers_direct_requests_as_soon_as_it_is_in_the_senders_view() {
             cluster.startAll("a", "b");
             cluster.start("c");
             receiveAt("c", request -> request.reply(bytes("here")));

@@ -118,7 +118,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void nodes_below_the_bootstrap_quorum_wait_and_report_how_many_have_met() {
+    void too_few_nodes_for_the_bootstrap_quorum_wait_and_report_how_many_have_found_each_other() {
         cluster.seeds();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", "3");
         cluster.site.setNameServer(node -> Optional.of(List.of("sim-a", "sim-b")));
@@ -148,8 +148,8 @@ class DiscoveryTest extends Scenarios {
     @ParameterizedTest
     @ValueSource(ints = {50, 1_000, 10_000, 40_000})
     @Tag("full")
-    void a_wrong_address_blocks_the_bootstrapping_only_until_the_file_is_corrected(int millis, @TempDir Path folder)
-            throws Exception {
+    void wrong_address_in_the_seed_file_blocks_the_bootstrap_only_until_the_file_is_corrected(
+            int millis, @TempDir Path folder) throws Exception {
         for (long seed = 1; seed <= Seeds.scaled(40); seed++) {
             Random random = new Random(seed);
             Path file = Files.writeString(folder.resolve("seeds"), "sim-a\nsim-b\nsim-c\nsim-gone\n");
@@ -180,7 +180,7 @@ class DiscoveryTest extends Scenarios {
     }
 
     @Test
-    void removed_unlisted_timeout_setting_is_rejected_and_the_error_names_both_alternatives() {
+    void obsolete_setting_unlisted_timeout_ms_is_rejected_with_an_error_that_names_its_replacements() {
         cluster.seeds();
         cluster.settings = cluster.settings.with("unlisted.timeout.ms", "15000");
         String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))

@@ -38,7 +38,7 @@ class DurableSeedsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {55, 84, 339, 342, 357, 412, 1012, 1423, 10299, 61000416, 61005819})
-    void seeds_that_failed_in_the_past_pass(long seed) {
+    void durable_group_keeps_its_guarantees_with_random_seeds_that_once_failed(long seed) {
         QuorumRuns.DURABLE.pass(seed);
     }
 
@@ -55,7 +55,7 @@ class DurableSeedsTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {199, 531, 1308, 2021, 2432})
-    void seeds_that_failed_in_the_past_during_transport_migrations_pass(long seed) {
+    void durable_group_keeps_its_guarantees_during_transport_migrations_with_random_seeds_that_once_failed(long seed) {
         QuorumRuns.DURABLE_TRANSPORTS.pass(seed);
     }
 
@@ -86,7 +86,7 @@ class DurableSeedsTest {
 
     @Test
     @Tag("full")
-    void durable_groups_survive_a_crash_of_all_processes_with_fresh_seeds() {
+    void durable_groups_survive_a_crash_of_all_processes_with_fresh_random_seeds() {
         Seeds.fresh("quorum DURABLE", 40).forEach(QuorumRuns.DURABLE::pass);
     }
 }

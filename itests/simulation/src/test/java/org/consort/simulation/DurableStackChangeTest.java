@@ -81,7 +81,7 @@ class DurableStackChangeTest {
     }
 
     @Test
-    void an_excluded_member_keeps_its_state_in_memory_after_a_change() {
+    void member_excluded_after_a_stack_change_keeps_its_state_and_rejoins_by_incremental_transfer() {
         withoutCompaction()
                 .then(Change.SETTING.fault)
                 .then(new Fault.Split(Set.of("b"), 700), 1_500)
@@ -94,7 +94,7 @@ class DurableStackChangeTest {
     }
 
     @Test
-    void a_voter_that_was_down_during_the_move_to_tls_returns_with_its_new_configuration() {
+    void voter_that_was_down_during_the_switch_to_tls_rejoins_once_it_is_configured_with_tls() {
         DurableScenario scenario = withoutCompaction().withExtraTransport("tls");
         scenario.kill("c")
                 .then(new Fault.ChangeStack("b", DURABLE.over("tls")))

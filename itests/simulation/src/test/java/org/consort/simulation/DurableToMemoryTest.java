@@ -109,7 +109,7 @@ class DurableToMemoryTest {
     }
 
     @Test
-    void the_logs_may_be_deleted_before_the_new_epoch_has_an_entry() {
+    void no_guarantee_is_violated_if_all_nodes_die_after_deleting_their_logs_before_any_new_entry() {
         killAllDuringTheChange(1841794302116864L);
     }
 

@@ -165,7 +165,7 @@ class EpochsTest {
     }
 
     @Test
-    void every_slab_is_released_after_the_epochs_are_closed() {
+    void every_pooled_buffer_is_released_after_the_epochs_are_closed() {
         blocks_left_over_from_the_old_epoch_are_delivered_in_the_new_epoch_in_their_original_order();
         log.epochs.closeRetired();
         log.epochs.close();
@@ -207,7 +207,7 @@ class EpochsTest {
      * immediately.
      */
     @Test
-    void after_the_end_of_an_epoch_reports_are_ignored_and_own_blocks_are_ordered_again() {
+    void protocol_callbacks_after_its_epoch_ends_are_ignored_and_own_blocks_move_to_the_next_epoch() {
         Observed observed = new Observed();
         log.epochs.begin(new ResolvedStack(observed, stack.settings(), PATH), new EpochStart(1, VIEW, 2, List.of()), 0);
         log.reports.clear();

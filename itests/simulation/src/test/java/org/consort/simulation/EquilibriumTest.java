@@ -39,7 +39,7 @@ class EquilibriumTest {
     private static final long MILLIS = 6_000;
 
     @Test
-    void each_kind_of_agreement_passes_fixed_seeds() {
+    void each_kind_of_agreement_keeps_its_guarantees_with_fixed_random_seeds() {
         int[] done = new int[2];
         Seeds.fixed(20).forEach(seed -> {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, EquilibriumFlaw.NONE);
@@ -54,7 +54,7 @@ class EquilibriumTest {
     }
 
     @Test
-    void freezes_complete_and_lose_no_proposal() {
+    void freezing_an_agreement_completes_and_loses_no_proposed_value() {
         int[] frozen = new int[1];
         Seeds.fixed(20).forEach(seed -> {
             EquilibriumWorkload equilibrium = new EquilibriumWorkload(seed, EquilibriumFlaw.NONE);
@@ -73,12 +73,12 @@ class EquilibriumTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {16, 1_840_670_068_915_204L})
-    void each_kind_of_agreement_passes_seeds_that_failed_in_the_past(long seed) {
+    void each_kind_of_agreement_keeps_its_guarantees_with_random_seeds_that_once_failed(long seed) {
         pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed);
     }
 
     @Test
-    void a_node_that_is_excluded_during_an_update_keeps_its_proposals() {
+    void node_that_is_excluded_while_its_model_bundle_is_replaced_keeps_its_proposed_values() {
         // With this seed, the simulator chooses this model for the update.
         long seed = 1;
         String who = RandomSchedules.name(1);
@@ -97,7 +97,7 @@ class EquilibriumTest {
 
     @Test
     @Tag("full")
-    void each_kind_of_agreement_passes_fresh_seeds() {
+    void each_kind_of_agreement_keeps_its_guarantees_with_fresh_random_seeds() {
         Seeds.fresh("equilibrium", 4).forEach(seed -> pass(new EquilibriumWorkload(seed, EquilibriumFlaw.NONE), seed));
     }
 

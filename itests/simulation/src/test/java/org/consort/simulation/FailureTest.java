@@ -39,7 +39,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void crash_report_is_renewed_periodically_even_without_a_view_change() {
+    void node_periodically_renews_the_report_to_be_sent_on_its_crash_even_without_a_view_change() {
         cluster.seeds("a", "b");
         cluster.startAll("a", "b");
         cluster.run(1000);
@@ -82,7 +82,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void excluded_members_sent_submissions_are_unknown_and_its_unsent_submissions_are_not_executed() {
+    void submissions_of_an_excluded_member_end_as_unknown_if_sent_and_as_not_executed_if_unsent() {
         cluster.settings = cluster.settings.with(protocol + ".window.bytes", "4096");
         cluster.startAll("a", "b", "c");
         cluster.cutBoth("c", "a");
@@ -141,7 +141,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void partial_connectivity_ends_in_one_stable_view() {
+    void broken_link_between_two_of_three_members_leads_to_a_stable_view_of_two() {
         cluster.startAll("a", "b", "c");
         cluster.cutBoth("a", "c");
         cluster.await("two members", () -> cluster.group("b").view().size() == 2);
@@ -155,7 +155,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void last_survivor_sides_continue_separately_and_the_smaller_side_yields_and_writes_a_rescue_file()
+    void with_last_survivor_policy_both_partition_sides_continue_and_the_smaller_rejoins_with_a_rescue_file()
             throws Exception {
         useLastSurvivorPolicy();
         cluster.startAll("a", "b", "c");
@@ -353,7 +353,7 @@ class FailureTest extends Scenarios {
     }
 
     @Test
-    void repeatedly_excluded_member_delays_its_own_rejoin_even_if_its_sponsor_has_no_damping() {
+    void repeatedly_excluded_member_delays_its_own_rejoin_even_if_the_others_require_no_delay() {
         cluster.settings = cluster.settings.with("damping.ms", "0");
         cluster.startAll("a", "b");
         cluster.settings = cluster.settings.with("damping.ms", "5000");

@@ -21,7 +21,7 @@ class FalseEvidenceTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"ring", "quorum"})
-    void closed_ports_do_not_cause_a_split_brain(String protocol) {
+    void closed_ports_that_falsely_suggest_a_crash_during_a_partition_cause_no_split_brain(String protocol) {
         int nodes = protocol.equals("ring") ? 3 : 2;
         List<Schedule.Timed> faults = new ArrayList<>();
         faults.add(Schedule.at(500, new Fault.Split(Set.of("a"), 600)));

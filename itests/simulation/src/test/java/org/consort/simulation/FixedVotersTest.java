@@ -33,7 +33,7 @@ class FixedVotersTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void nodes_that_stop_in_turn_keep_their_votes(long seed) {
+    void voters_that_leave_one_after_another_are_still_voters_when_they_restart(long seed) {
         new DurableScenario(seed, 3)
                 .then(new Fault.Leave("a"))
                 .serves("c")
@@ -271,7 +271,7 @@ class FixedVotersTest {
     }
 
     @Test
-    void a_voter_that_has_caught_up_keeps_recovering_when_it_meets_a_blocked_member() {
+    void restarted_voter_that_has_caught_up_completes_its_recovery_although_a_member_is_blocked() {
         new DurableScenario(2, 5)
                 .kill("c")
                 .pause(1_000)

@@ -106,7 +106,7 @@ class ForceTest {
      * holds it, even if it has not delivered it yet.
      */
     @Test
-    void every_delivered_entry_survives_a_force_after_half_of_the_members_are_lost() {
+    void every_delivered_entry_survives_forcing_a_group_that_has_lost_half_of_its_members() {
         for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
             SimResult result = run(
                     seed,
@@ -130,7 +130,7 @@ class ForceTest {
     }
 
     @Test
-    void members_that_reconnect_during_a_force_end_up_on_the_forced_timeline() {
+    void members_that_reconnect_while_the_group_is_being_forced_end_up_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(10, 2); seed++) {
             // The side with three members continues. The side with two members is blocked, and is forced at about the
             // time when the partition heals.
@@ -159,7 +159,7 @@ class ForceTest {
     }
 
     @Test
-    void crash_during_a_force_leaves_the_group_either_unchanged_or_forced() {
+    void crash_while_a_group_is_being_forced_leaves_it_either_unchanged_or_on_the_forced_timeline() {
         for (long seed = 1; seed <= Seeds.scaled(20, 2); seed++) {
             List<Schedule.Timed> faults = new ArrayList<>(List.of(
                     at(300, new Fault.Crash("a", false, -1)),
@@ -265,14 +265,14 @@ class ForceTest {
     }
 
     @Test
-    void forced_groups_pass_fixed_seeds_with_all_kinds_of_faults() {
+    void forced_groups_keep_their_guarantees_under_all_kinds_of_faults_with_fixed_random_seeds() {
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             QuorumRuns.FORCED.pass(seed);
         }
     }
 
     @Test
-    void forced_durable_groups_pass_fixed_and_fresh_seeds_with_all_kinds_of_faults() {
+    void forced_durable_groups_keep_their_guarantees_under_all_kinds_of_faults_with_random_seeds() {
         for (long seed = 1; seed <= Seeds.scaled(60); seed++) {
             QuorumRuns.FORCED_DURABLE.pass(seed);
         }
@@ -292,7 +292,7 @@ class ForceTest {
                 1_841_071_479_702_531L,
                 1_797_921_477_002_292L
             })
-    void forced_durable_groups_pass_seeds_that_failed_in_the_past(long seed) {
+    void forced_durable_groups_keep_their_guarantees_with_random_seeds_that_once_failed(long seed) {
         QuorumRuns.FORCED_DURABLE.pass(seed);
     }
 
@@ -302,7 +302,7 @@ class ForceTest {
      * another view.
      */
     @Test
-    void an_undecided_view_is_installed_on_the_forced_timeline() {
+    void view_that_is_still_undecided_when_a_group_is_forced_is_installed_on_the_new_timeline() {
         SimResult result = QuorumRuns.kept(Schedule.quiet(1, 3)
                 .load(LOAD)
                 .faults(

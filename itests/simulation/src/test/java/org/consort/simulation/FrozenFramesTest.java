@@ -81,7 +81,7 @@ class FrozenFramesTest {
 
     @ParameterizedTest
     @MethodSource("releases")
-    void host_frames_are_decoded_and_encoded_as_in_each_release(Path release) throws IOException {
+    void host_frames_are_decoded_and_encoded_as_recorded_for_each_consort_release(Path release) throws IOException {
         List<String> frames = Files.readAllLines(release.resolve("host.txt"));
 
         assertFalse(frames.isEmpty());

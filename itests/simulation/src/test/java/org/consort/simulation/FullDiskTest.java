@@ -17,7 +17,7 @@ class FullDiskTest {
      * their last view.
      */
     @Test
-    void the_last_view_is_written_when_the_disk_has_space_again() {
+    void member_writes_its_last_view_once_its_disk_has_space_so_the_group_survives_a_later_crash() {
         SimResult result = RingRuns.whole(Schedule.quiet(1, 3)
                 .load(new Schedule.Load(9_000, 50_000, 100, 1))
                 .faults(

@@ -148,7 +148,7 @@ class FullLinkTest {
 
     @ParameterizedTest
     @CsvSource({"0", "5000"})
-    void members_that_start_sending_under_load_do_not_mistake_queueing_delay_for_network_latency(long apartMillis) {
+    void senders_that_start_on_saturated_links_cause_no_pause_as_long_as_a_lease(long apartMillis) {
         start("quorum", 5);
         users.forEach(user -> site.limitUplink(user.machine, 20 * MBIT));
 

@@ -89,7 +89,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void first_seed_that_left_does_not_wait_for_a_former_member_whose_local_port_is_vacant() {
+    void restarted_first_seed_does_not_wait_for_a_former_member_whose_local_port_has_no_listener() {
         cluster.seeds("a");
         cluster.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -118,7 +118,7 @@ class GroupIdentityTest extends Scenarios {
      */
     @ParameterizedTest
     @CsvSource({"true, 0", "false, 0", "true, 5170", "false, 5170", "false, 725000"})
-    void the_only_seed_bootstraps_no_second_group_when_it_restarts_without_files(boolean leaves, long downMillis) {
+    void sole_seed_bootstraps_no_second_group_when_it_restarts_without_its_data_files(boolean leaves, long downMillis) {
         cluster.seeds("a");
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
@@ -152,7 +152,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void a_seed_without_files_waits_for_members_that_have_contacted_it() {
+    void seed_restarted_without_its_data_files_does_not_bootstrap_once_a_member_has_contacted_it() {
         cluster.seeds("a");
         cluster.startAll("a", "b");
         leave("a");
@@ -279,7 +279,7 @@ class GroupIdentityTest extends Scenarios {
     /** Without its last view, the node cannot know which nodes may have the group's state. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_node_whose_last_view_is_damaged_or_gone_bootstraps_no_second_group(boolean isGone) throws IOException {
+    void node_whose_last_view_file_is_damaged_or_deleted_bootstraps_no_second_group(boolean isGone) throws IOException {
         cluster.seeds("a");
         cluster.keepsFiles = true;
         cluster.startAll("a", "b");
@@ -346,7 +346,7 @@ class GroupIdentityTest extends Scenarios {
      * however, and they are in fact still running.
      */
     @Test
-    void a_joiner_behind_a_firewall_does_not_continue_alone() {
+    void joiner_with_the_state_does_not_continue_alone_when_a_firewall_refuses_its_connections() {
         cluster.keepsFiles = true;
         cluster.startAll("a", "b");
         cluster.submit("a", "before");
@@ -422,7 +422,7 @@ class GroupIdentityTest extends Scenarios {
      * which is false.
      */
     @Test
-    void a_copy_of_a_running_node_is_refused() {
+    void node_started_from_a_copy_of_a_running_nodes_disk_is_refused_and_the_original_stays() {
         cluster.keepsFiles = true;
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
@@ -460,7 +460,7 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void a_group_without_entries_yields_even_if_it_is_larger_and_older() {
+    void group_without_entries_joins_a_rival_group_with_entries_even_if_it_is_larger_and_older() {
         cluster.cutBoth("a", "c");
         cluster.cutBoth("b", "c");
         cluster.settings = cluster.settings.with("bootstrap", "always");

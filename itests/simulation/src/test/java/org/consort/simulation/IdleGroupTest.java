@@ -29,7 +29,7 @@ class IdleGroupTest extends Scenarios {
     }
 
     @Test
-    void each_link_carries_few_frames_even_while_a_member_hangs() {
+    void frame_rate_per_link_stays_low_when_idle_and_while_a_hanging_member_is_being_excluded() {
         assertFewFramesOnEachLink(3);
     }
 

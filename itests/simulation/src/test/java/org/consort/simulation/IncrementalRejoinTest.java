@@ -230,7 +230,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_model_that_is_updated_while_its_node_catches_up_keeps_its_state() {
+        void model_whose_bundle_is_replaced_while_its_node_catches_up_keeps_its_state() {
             start(true);
             catchUpWithoutAdmission();
             HistoryModel.NodeModel old = model("c");
@@ -338,7 +338,7 @@ class IncrementalRejoinTest {
 
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
-        void a_model_may_close_the_stream_of_its_snapshot(boolean isIncremental) {
+        void rejoin_succeeds_even_if_a_model_closes_the_stream_of_its_snapshot(boolean isIncremental) {
             cluster.settings = cluster.settings.with("recent.log.limit.bytes", isIncremental ? "1000000" : "0");
             start(false);
             cluster.groups.keySet().forEach(name -> model(name).closesStream = true);

@@ -327,7 +327,7 @@ class JoinTest extends Scenarios {
     }
 
     @Test
-    void a_joiner_whose_group_is_gone_continues_with_the_state_that_it_has() {
+    void joiner_continues_alone_with_the_state_it_has_received_if_all_members_die() {
         cluster.startAll("a", "b");
         cluster.history("a").add("old");
         cluster.run(1_000);

@@ -133,7 +133,8 @@ class JoinThrottleTest {
         "quorum, 8, 2000, 5000"
     })
     @Tag("full")
-    void the_state_is_sent_once_and_writes_do_not_pause(String protocol, int megabits, int gapMicros, long millis) {
+    void joiner_on_a_slow_link_receives_the_state_only_once_and_the_groups_writes_do_not_pause(
+            String protocol, int megabits, int gapMicros, long millis) {
         int bytesPerSecond = megabits * 125_000;
         ClusterSim.Plan plan = new ClusterSim.Plan(
                 List.of(protocol.equals("ring") ? new RingFactory() : new QuorumFactory()),

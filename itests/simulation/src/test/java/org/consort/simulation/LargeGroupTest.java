@@ -162,7 +162,7 @@ class LargeGroupTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_follower_that_has_lost_its_quiescent_leader_does_not_depose_it(boolean hasClient) {
+    void follower_that_is_cut_off_from_its_idle_leader_does_not_depose_it(boolean hasClient) {
         ProtocolSim sim = started("quorum", 3);
         run(sim, 1_000, () -> false);
         Failure.PARTITION.of("c", List.of("a"), 10_000).forEach(sim::inject);

@@ -44,7 +44,7 @@ class LeasesTest {
 
     @ParameterizedTest
     @CsvSource({RENEW_LEASE + ", NoEarlyExpiry", TICK + ", Expiry"})
-    void checker_detects_a_lease_entry_that_is_acknowledged_but_not_applied(int kind, String property) {
+    void checker_detects_a_lease_renewal_or_clock_tick_that_is_acknowledged_but_not_applied(int kind, String property) {
         LeasesWorkload workload = new LeasesWorkload();
 
         ClusterSim.runOnce(

@@ -32,7 +32,7 @@ class ListenerGapsTest {
     }
 
     @Test
-    void two_forced_timelines_may_deliver_the_same_message_in_different_epochs() {
+    void listener_checker_accepts_a_message_that_two_forced_timelines_deliver_in_different_epochs() {
         ListenerWorkload workload = new ListenerWorkload(UnaryOperator.identity());
         QuorumRuns.FORCED_DURABLE.run(86, workload).orThrow("ListenerGapsTest, FORCED_DURABLE, seed 86");
         assertEquals(Optional.empty(), workload.violation());

@@ -21,7 +21,7 @@ class LitmusTest {
 
     @Test
     @Tag("full")
-    void permitted_anomalies_are_observed_and_forbidden_anomalies_never_are() {
+    void permitted_memory_ordering_anomalies_are_observed_and_forbidden_ones_never_are() {
         Map<String, Integer> rounds = LitmusModel.counts();
         Map<String, Integer> seen = LitmusModel.counts();
         for (long seed = 1; seed <= SEEDS; seed++) {

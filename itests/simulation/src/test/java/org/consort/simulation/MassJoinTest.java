@@ -19,7 +19,7 @@ class MassJoinTest extends Scenarios {
      */
     @Test
     @Tag("full")
-    void many_seeds_with_high_latency_form_one_group() {
+    void many_seed_nodes_on_a_high_latency_network_form_one_group() {
         String[] names = names(24);
         cluster.seeds(names);
         cluster.setLatency(50);

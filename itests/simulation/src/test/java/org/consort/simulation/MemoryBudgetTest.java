@@ -133,7 +133,7 @@ class MemoryBudgetTest extends Scenarios {
     }
 
     @Test
-    void a_model_with_its_own_limit_may_exceed_the_budget_without_a_warning() {
+    void model_with_its_own_size_limit_may_exceed_the_memory_budget_without_a_warning() {
         cluster.settings = cluster.settings.with("history.limit.bytes", "200000000");
         cluster.heapBytes = HEAP;
         cluster.startAll("a");

@@ -24,7 +24,7 @@ class MemoryTest {
     private static final long MILLIS = 1_500;
 
     @Test
-    void a_shared_memory_passes_fixed_seeds() {
+    void shared_memory_keeps_its_guarantees_with_fixed_random_seeds() {
         int[] done = new int[3];
         Seeds.fixed(40).forEach(seed -> {
             MemoryWorkload memory = new MemoryWorkload(seed, MemoryFlaw.NONE);
@@ -41,7 +41,7 @@ class MemoryTest {
 
     @Test
     @Tag("full")
-    void a_shared_memory_passes_fresh_seeds() {
+    void shared_memory_keeps_its_guarantees_with_fresh_random_seeds() {
         Seeds.fresh("memory", 10).forEach(seed -> pass(new MemoryWorkload(seed, MemoryFlaw.NONE), seed));
     }
 

@@ -39,7 +39,7 @@ class MinorityLossTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {5_000_317, 7_000_095, 8_000_153, 8_000_801, 1_755_800_963_312_538L, 1_755_800_963_312_633L})
-    void seeds_that_failed_in_the_past_pass(long seed) {
+    void quorum_group_continues_after_losing_a_minority_with_random_seeds_that_once_failed(long seed) {
         QuorumRuns.MINORITY_LOSS.pass(seed);
     }
 
@@ -49,13 +49,13 @@ class MinorityLossTest {
      */
     @ParameterizedTest
     @ValueSource(longs = 1_755_793_305_856_626L)
-    void seeds_that_failed_in_the_past_on_the_ring_pass(long seed) {
+    void ring_group_continues_after_losing_a_minority_with_random_seeds_that_once_failed(long seed) {
         RingRuns.MINORITY_LOSS.pass(seed);
     }
 
     @Test
     @Tag("full")
-    void group_continues_after_losing_a_minority_with_fresh_seeds() {
+    void group_continues_after_losing_a_minority_with_fresh_random_seeds() {
         int count = 40;
         Seeds.fresh("ring MINORITY_LOSS", count).forEach(RingRuns.MINORITY_LOSS::pass);
         Seeds.fresh("quorum MINORITY_LOSS", count).forEach(QuorumRuns.MINORITY_LOSS::pass);
@@ -67,7 +67,7 @@ class MinorityLossTest {
      * last view.
      */
     @Test
-    void seed_that_failed_in_the_past_in_an_adverse_environment_passes() {
+    void group_continues_in_an_adverse_environment_with_a_random_seed_that_once_failed() {
         RingRuns.ADVERSE.pass(1_841_327_042_436_887L);
     }
 
@@ -77,7 +77,7 @@ class MinorityLossTest {
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 4, 24})
-    void seeds_that_catch_earlier_bugs_pass(long seed) {
+    void ring_continues_despite_contradictory_seed_lists_and_faults_in_runs_that_exposed_past_bugs(long seed) {
         RingRuns.ADVERSE.pass(seed);
     }
 
@@ -86,7 +86,7 @@ class MinorityLossTest {
      * excluded members then waited for the other.
      */
     @Test
-    void excluded_members_in_different_views_continue_together() {
+    void two_members_excluded_at_different_times_continue_together_after_all_other_members_die() {
         QuorumRuns.ADVERSE.pass(1_841_386_388_729_113L);
     }
 
@@ -96,7 +96,7 @@ class MinorityLossTest {
 
     @ParameterizedTest
     @MethodSource("adverse")
-    void a_group_continues_in_an_adverse_environment(Runs runs) {
+    void group_continues_under_random_schedules_of_adverse_environment_faults(Runs runs) {
         Seeds.fixed(100).forEach(runs::pass);
         Seeds.fresh(runs.getClass().getSimpleName() + " " + runs, 20).forEach(runs::pass);
     }

@@ -52,7 +52,7 @@ class MissingVotersTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void a_voter_that_has_caught_up_is_missing_until_its_snapshot_is_on_disk(long seed) {
+    void voter_that_has_caught_up_is_reported_as_missing_until_its_snapshot_is_on_disk(long seed) {
         DurableScenario scenario = new DurableScenario(seed, 3)
                 .withSetting("storage.log.bytes", "100000000")
                 .withSetting("quorum.log.bytes", "65536")
@@ -66,7 +66,7 @@ class MissingVotersTest {
     }
 
     @Test
-    void a_voter_is_missing_while_its_disk_fails() {
+    void voter_is_reported_as_missing_only_while_its_disk_is_full() {
         DurableScenario scenario = new DurableScenario(1, 3).then(new Fault.DiskFull("c", 1_500), 1_200);
         missesNobody(missesC(scenario).pause(2_000)).run();
     }

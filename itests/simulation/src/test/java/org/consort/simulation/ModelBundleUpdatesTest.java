@@ -41,7 +41,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void model_update_under_load_loses_or_duplicates_nothing_and_rejects_local_submissions_as_busy() {
+    void replacing_a_model_bundle_under_load_loses_or_repeats_nothing_and_rejects_local_submissions_as_busy() {
         cluster.startAll("a", "b", "c");
         List<CompletableFuture<Outcome<ByteBuffer>>> outcomes = new ArrayList<>();
         List<HistoryModel> versions = new ArrayList<>();
@@ -78,7 +78,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void entry_from_submit_until_ordered_survives_the_update_of_the_model_that_submitted_it() {
+    void entry_from_submit_until_ordered_is_delivered_although_its_models_bundle_is_replaced() {
         cluster.startAll("a", "b", "c");
         HistoryModel old = cluster.history("b");
         assertTrue(take("b"));
@@ -91,7 +91,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void votes_and_views_during_a_model_update_are_delivered_to_the_new_version() {
+    void votes_and_views_that_arrive_while_a_models_bundle_is_replaced_reach_the_new_version() {
         cluster.startAll("a", "b", "c");
         assertTrue(take("b"));
         CompletableFuture<Outcome<ByteBuffer>> vote = cluster.history("a").add("vote");
@@ -195,7 +195,7 @@ class ModelBundleUpdatesTest extends Scenarios {
     }
 
     @Test
-    void state_survives_a_model_update_while_pending_submissions_cannot_be_ordered() {
+    void state_survives_replacing_a_models_bundle_while_pending_submissions_cannot_be_ordered() {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         isolateAll();
@@ -207,7 +207,7 @@ class ModelBundleUpdatesTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"machine", "restore", "viewChanged"})
-    void model_version_that_fails_before_it_serves_can_be_rolled_back(String method) {
+    void state_survives_rolling_back_a_model_bundle_whose_new_version_fails_before_it_serves(String method) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "kept");
         HistoryModel.Factory faulty = new HistoryModel.Factory();

@@ -31,7 +31,8 @@ class ModelConditionsTest extends Scenarios {
 
     @ParameterizedTest
     @CsvSource({"MODEL_FAILED, false", "MODEL_STARTING, false", "MODEL_DEGRADED, true", "STORE_NEARLY_FULL, true"})
-    void a_condition_is_in_the_status_until_it_is_cleared(Kind kind, boolean isReady) {
+    void condition_raised_by_a_model_is_listed_in_the_group_status_until_the_model_clears_it(
+            Kind kind, boolean isReady) {
         cluster.startAll("a");
         List<String> details = new ArrayList<>();
         cluster.group("a").listen(new GroupListener() {

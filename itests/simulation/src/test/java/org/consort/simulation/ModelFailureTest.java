@@ -54,7 +54,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void all_members_skip_a_malformed_tally() {
+    void all_members_skip_a_malformed_vote_tally_entry_and_apply_the_next_entry() {
         cluster.startAll("a", "b", "c");
         var skipped = HostInternals.member(cluster.group("c"))
                 .submissions()
@@ -171,7 +171,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_failed_member_saves_a_model_that_is_being_updated() throws IOException {
+    void failed_member_writes_a_rescue_file_for_a_model_whose_bundle_is_being_replaced() throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
         Group a = cluster.group("a");
@@ -192,7 +192,7 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void bundle_refresh_hands_over_the_state_that_a_failed_member_could_not_save(boolean modelHangs)
+    void rescue_file_that_a_failed_member_could_not_write_is_written_after_a_host_bundle_refresh(boolean modelHangs)
             throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
@@ -216,7 +216,8 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(ints = {1_000, 11_000})
-    void a_refresh_waits_for_a_slow_model_and_hands_over_the_whole_state(int afterMillis) throws IOException {
+    void host_bundle_refresh_waits_for_a_slow_model_so_the_later_rescue_file_has_the_whole_state(int afterMillis)
+            throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         cluster.startAll("a");
         cluster.submit("a", "before");
@@ -237,7 +238,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_refresh_waits_for_a_slow_model_of_a_member_that_is_rejoining() throws IOException {
+    void host_bundle_refresh_waits_for_a_slow_model_so_an_ejected_members_rescue_file_is_complete() throws IOException {
         cluster.extraModels = List.of(AddedModelTest.LATE);
         split();
         CompletableFuture<?> row = late("b").add("late row");
@@ -257,7 +258,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_blocked_listener_does_not_delay_the_handover_of_a_failed_member() throws IOException {
+    void blocked_listener_does_not_delay_suspending_a_failed_member_for_a_host_bundle_refresh() throws IOException {
         cluster.startAll("a");
         cluster.submit("a", "before");
         Closeable fault = breakDisk("a");
@@ -276,7 +277,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void closing_the_node_abandons_the_rescue_that_a_failed_member_could_not_finish() throws IOException {
+    void closing_the_node_drops_the_state_that_a_failed_member_could_not_write_to_a_rescue_file() throws IOException {
         cluster.startAll("a");
         Group failed = cluster.group("a");
         breakDisk("a");
@@ -320,7 +321,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_closing_node_waits_for_a_slow_backup_even_if_it_has_joined_again() {
+    void closing_node_waits_for_a_failed_members_slow_rescue_file_even_after_joining_again() {
         cluster.startAll("a");
         cluster.jvm("a").hold("transfer");
         cluster.history("a").add("boom");
@@ -351,7 +352,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void closing_node_waits_for_the_rescue_file_of_a_member_that_has_yielded() throws IOException {
+    void closing_node_waits_for_the_rescue_file_of_a_member_that_has_abandoned_its_timeline() throws IOException {
         split();
         cluster.jvm("c").hold("transfer");
         cluster.heal();
@@ -378,7 +379,8 @@ class ModelFailureTest extends Scenarios {
 
     @ParameterizedTest
     @ValueSource(strings = {"snapshot", "writeTo", "disk"})
-    void a_member_that_yields_saves_the_models_that_can_write_their_state(String failing) throws IOException {
+    void member_that_abandons_its_timeline_writes_its_intact_models_to_a_partial_rescue_file(String failing)
+            throws IOException {
         cluster.heapBytes = 32 << 20;
         cluster.extraModels = List.of(AddedModelTest.LATE);
         split();
@@ -413,7 +415,7 @@ class ModelFailureTest extends Scenarios {
     }
 
     @Test
-    void a_member_that_a_model_ejects_during_a_partition_saves_its_state() throws IOException {
+    void member_ejected_by_a_model_during_a_partition_writes_its_state_to_a_rescue_file() throws IOException {
         split();
 
         cluster.history("a").add("eject b");

@@ -84,7 +84,7 @@ class ModuleVersionsTest {
     }
 
     @Test
-    void a_node_that_can_not_read_its_log_joins_a_group_that_no_longer_has_a_log() {
+    void node_that_lacks_the_protocol_to_read_its_log_rejoins_once_the_group_is_no_longer_durable() {
         settings = settings.protocol("quorum").with("quorum.storage", "durable");
         bootstrap(a, b, c);
         finish(c.uninstall(QUORUM, 1));

@@ -21,7 +21,7 @@ class NotesTest {
     private static final long MILLIS = 2_200;
 
     @Test
-    void services_pass_fixed_seeds() {
+    void replicated_services_stay_consistent_under_random_faults_with_fixed_seeds() {
         long[] done = new long[4];
         long seeds = Seeds.scaled(40);
         long first = Long.getLong("consort.notes.first", 1);
@@ -43,7 +43,7 @@ class NotesTest {
 
     @Test
     @Tag("full")
-    void services_pass_fresh_seeds() {
+    void replicated_services_stay_consistent_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("notes", 10).forEach(seed -> pass(new NotesWorkload(seed, NotesFlaw.NONE), seed));
     }
 

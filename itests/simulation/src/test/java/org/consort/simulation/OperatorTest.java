@@ -31,7 +31,7 @@ class OperatorTest {
     }
 
     @Test
-    void a_member_that_resumes_after_an_update_of_its_transport_blames_no_other_member() {
+    void member_that_resumes_after_its_transport_bundle_is_replaced_blames_no_other_member() {
         OperatorRun.run(3699, Task.SHUFFLE_MODULES, Task.SHUFFLE_MODULES);
     }
 
@@ -46,7 +46,7 @@ class OperatorTest {
     }
 
     @Test
-    void random_tasks_and_faults_pass_fresh_seeds() {
+    void group_keeps_its_state_and_heals_after_random_operator_tasks_and_faults_with_fresh_seeds() {
         Seeds.fresh("OperatorTest", 15).forEach(OperatorRun::run);
     }
 

@@ -78,7 +78,7 @@ class OutageTest {
     }
 
     @Test
-    void state_never_moves_backwards_and_the_outage_counts_towards_a_time_to_live() {
+    void no_value_moves_backwards_after_an_outage_and_rows_with_a_time_to_live_expire_on_time() {
         LongStream.concat(LongStream.range(0, 4), Seeds.fresh("outages", 9))
                 .forEach(seed -> assertEquals(Set.of(), run(seed, Flaw.NONE), "seed " + seed));
     }
@@ -90,7 +90,8 @@ class OutageTest {
         "CLOCKS_STAND_STILL, a row expires late",
         "CLOCKS_RUN_FAST, a row expires early"
     })
-    void checker_detects_each_planted_bug(Flaw flaw, String violation) {
+    void checker_detects_planted_bugs_that_move_values_backwards_or_expire_rows_early_or_late(
+            Flaw flaw, String violation) {
         Set<String> found = run(flaw == Flaw.SHOWS_THE_REPLAY ? 3 : 0, flaw);
         assertTrue(found.contains(violation), found::toString);
     }

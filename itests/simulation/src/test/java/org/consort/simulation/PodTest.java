@@ -48,18 +48,18 @@ class PodTest {
     }
 
     @Test
-    void random_pod_events_pass_fresh_seeds() {
+    void random_kubernetes_pod_events_violate_no_property_with_fresh_seeds() {
         Seeds.fresh("PodTest", 12).forEach(PodRun::run);
     }
 
     @Test
-    void a_dead_address_does_not_prevent_a_first_start_under_last_survivor() {
+    void under_last_survivor_pods_form_a_new_group_although_dns_lists_a_dead_address() {
         startBesideDeadAddress();
         assertTogether("a", "b", "c");
     }
 
     @Test
-    void under_the_default_policy_a_first_start_waits_for_a_dead_address_and_names_the_remedy() {
+    void under_the_default_policy_new_pods_wait_for_a_dead_address_and_advise_deleting_its_pod() {
         settings = DEFAULT_POLICY;
         startBesideDeadAddress();
         for (String name : List.of("a", "b", "c")) {
@@ -108,7 +108,7 @@ class PodTest {
     }
 
     @Test
-    void under_the_default_policy_a_deployment_without_a_majority_blocks_until_it_is_forced() {
+    void under_the_default_policy_a_group_that_lost_most_of_its_pods_blocks_until_it_is_forced() {
         settings = DEFAULT_POLICY;
         deploy();
         var receipt =
@@ -168,7 +168,7 @@ class PodTest {
     }
 
     @Test
-    void pods_that_first_see_only_themselves_form_one_group() {
+    void pods_that_at_first_find_only_themselves_in_dns_wait_and_then_form_one_group() {
         site.setNameServer(node -> Optional.of(List.of(site.machine(node).address())));
         start("a", "b", "c");
         pass(20);

@@ -43,19 +43,19 @@ class PowerLossTest {
                 1797920446000224L,
                 1797920446000377L
             })
-    void seeds_that_failed_in_the_past_pass(long seed) {
+    void restarted_nodes_bootstrap_no_second_group_with_seeds_that_failed_in_the_past(long seed) {
         RingRuns.POWER_LOSS.pass(seed);
     }
 
     /** Regression test: two members survived, but they were in different views and had no seed in common. */
     @Test
-    void blocked_members_find_each_other() {
+    void blocked_survivors_in_different_views_find_each_other_without_a_common_seed_address() {
         QuorumRuns.POWER_LOSS.pass(1841118598289542L);
     }
 
     @Test
     @Tag("full")
-    void no_group_is_bootstrapped_again_with_fresh_seeds() {
+    void restarted_nodes_bootstrap_no_second_group_under_random_power_losses_with_fresh_seeds() {
         Seeds.fresh("ring POWER_LOSS", 40).forEach(RingRuns.POWER_LOSS::pass);
         Seeds.fresh("quorum DURABLE_SEEDS", 40).forEach(QuorumRuns.DURABLE_SEEDS::pass);
     }

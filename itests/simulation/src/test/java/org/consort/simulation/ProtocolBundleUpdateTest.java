@@ -32,7 +32,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void protocol_update_under_load_loses_or_duplicates_nothing_and_no_member_leaves() {
+    void replacing_the_protocol_bundle_under_load_loses_or_duplicates_no_entry_and_no_member_leaves() {
         cluster.startAll("a", "b", "c");
         List<MemberId> selves =
                 List.of(cluster.group("a").self(), cluster.group("b").self());
@@ -66,7 +66,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void sole_member_keeps_the_groups_state_during_a_protocol_update() {
+    void sole_member_keeps_the_groups_state_while_its_protocol_bundle_is_replaced() {
         cluster.start("a");
         cluster.awaitTogether("a");
         CompletableFuture<Outcome<ByteBuffer>> before = cluster.history("a").add("before");
@@ -104,7 +104,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void member_that_dies_during_a_protocol_update_is_removed_when_the_update_ends() {
+    void member_that_dies_while_the_protocol_bundle_is_being_replaced_is_removed_afterwards() {
         cluster.startAll("a", "b", "c");
         assertTrue(cluster.replaced(begin("b")));
         cluster.kill("a");
@@ -117,7 +117,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void stack_changes_and_joins_work_after_a_protocol_update() {
+    void stack_can_be_changed_and_a_node_can_join_after_the_protocol_bundle_was_replaced() {
         cluster.startAll("a", "b");
         assertTrue(cluster.replaced(begin("b")));
         assertTrue(bring("b"));
@@ -155,7 +155,7 @@ class ProtocolBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void partitioned_member_stops_for_a_protocol_update_and_retains_its_state() {
+    void partitioned_member_leaves_but_retains_its_state_when_its_protocol_bundle_is_replaced() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b", "c");
         cluster.cut("b", "a");

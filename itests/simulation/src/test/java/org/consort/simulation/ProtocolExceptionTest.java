@@ -73,7 +73,7 @@ class ProtocolExceptionTest {
     }
 
     @Test
-    void a_log_is_readable_although_its_protocol_fails_to_stop() {
+    void forced_group_recovers_the_durable_log_although_the_failed_protocol_throws_when_stopped() {
         failAndForce(1841984137703424L, "flush|stop|close");
     }
 
@@ -103,7 +103,7 @@ class ProtocolExceptionTest {
     }
 
     @Test
-    void unreadable_log_is_set_aside_only_if_the_operator_insists() {
+    void unreadable_log_is_set_aside_only_by_force_even_if_ordering_and_not_by_force_if_blocked() {
         for (long seed : seeds()) {
             Run run = new Run(seed, ALL_NODES, ".*", 3_000);
             run.run("quorum", force("a", 8_000, Force.IF_BLOCKED), force("a", 12_000, Force.EVEN_IF_ORDERING));
@@ -142,7 +142,7 @@ class ProtocolExceptionTest {
     }
 
     @Test
-    void a_corrected_bundle_recovers_the_log() {
+    void group_recovers_from_its_durable_log_once_the_faulty_protocol_bundle_is_replaced() {
         for (long seed : seeds()) {
             Run run = new Run(seed, ALL_NODES, ".*", 3_000);
             run.correctedMillis = 5_000;

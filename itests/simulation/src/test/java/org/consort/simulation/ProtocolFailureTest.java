@@ -90,7 +90,7 @@ class ProtocolFailureTest extends Scenarios {
 
     @ParameterizedTest
     @MethodSource("callsBeforeTheFailure")
-    void acknowledged_entries_survive_a_failure_under_load(int at) {
+    void acknowledged_entries_survive_a_protocol_failure_under_load_and_the_fallback(int at) {
         cluster.startAll("a", "b", "c");
         cluster.submit("a", "before");
         var changed = cluster.group("a").admin().changeStack(FAULTY);
@@ -150,7 +150,7 @@ class ProtocolFailureTest extends Scenarios {
     /** After 10.5 s, the members are about to leave because the model has been missing for too long. */
     @ParameterizedTest
     @ValueSource(ints = {0, 10_500})
-    void state_survives_a_protocol_failure_while_a_model_is_being_updated(int awayMillis) {
+    void state_survives_a_protocol_failure_while_a_models_bundle_is_being_replaced(int awayMillis) {
         cluster.startAll("a", "b", "c");
         var changed = cluster.group("a").admin().changeStack(FAULTY);
         cluster.await("the change", changed::isDone);
@@ -240,7 +240,7 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void without_a_previous_protocol_the_group_waits_for_an_operator() {
+    void without_a_protocol_to_fall_back_to_the_group_waits_until_an_operator_forces_another_one() {
         bootstrapOnFaulty();
         fails = (node, method) -> true;
         Group a = cluster.group("a");
@@ -271,7 +271,7 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void a_protocol_that_has_failed_is_refused_until_it_is_updated() {
+    void change_back_to_a_failed_protocol_is_refused_until_its_bundle_is_replaced() {
         group_falls_back_to_its_previous_protocol_if_the_new_protocol_throws("start");
         assertRefused(FAULTY, "Update its bundle");
         fails = (node, method) -> false;
@@ -282,7 +282,7 @@ class ProtocolFailureTest extends Scenarios {
     }
 
     @Test
-    void the_faulty_bundle_may_be_removed_before_the_force() {
+    void group_can_be_forced_to_another_protocol_with_its_state_after_the_faulty_bundle_is_removed() {
         bootstrapOnFaulty();
         fails = (node, method) -> true;
         cluster.await("advice", () -> cluster.group("a").stateDetail().contains("PROTOCOL --force"));

@@ -110,7 +110,7 @@ class QuorumSeedsTest {
     }
 
     @Test
-    void encrypted_groups_change_their_protocol_and_transport() {
+    void encrypted_group_violates_no_property_under_random_protocol_and_transport_changes() {
         Seeds.fixed(100).forEach(QuorumRuns.GUARDED::pass);
         Seeds.fresh("quorum GUARDED", 30).forEach(QuorumRuns.GUARDED::pass);
     }
@@ -126,13 +126,13 @@ class QuorumSeedsTest {
 
     @Test
     @Tag("full")
-    void quorum_protocol_without_the_host_passes_fresh_seeds() {
+    void quorum_protocol_without_the_host_violates_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("quorum BARE", 200).forEach(QuorumRuns.BARE::pass);
     }
 
     @Test
     @Tag("full")
-    void complete_nodes_pass_fresh_seeds() {
+    void complete_nodes_violate_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("quorum WORLD", 4).forEach(QuorumRuns.WORLD::pass);
     }
 
@@ -141,7 +141,7 @@ class QuorumSeedsTest {
      * is right to wait.
      */
     @Test
-    void a_joiner_whose_view_may_be_committed_counts_as_a_voter() {
+    void survivor_waits_if_the_dead_leader_and_a_dead_joiner_may_have_committed_the_joiners_view() {
         QuorumRuns.BARE.pass(1841798581482682L);
     }
 }

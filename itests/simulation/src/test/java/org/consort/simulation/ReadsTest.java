@@ -64,7 +64,7 @@ class ReadsTest {
 
     @Test
     @Tag("full")
-    void both_protocols_without_the_host_pass_fresh_seeds() {
+    void reads_in_both_protocols_stay_linearizable_under_random_faults_with_fresh_seeds() {
         int count = 40;
         Seeds.fresh("ring READS", count).forEach(RingRuns.READS::pass);
         Seeds.fresh("quorum READS", count).forEach(QuorumRuns.READS::pass);

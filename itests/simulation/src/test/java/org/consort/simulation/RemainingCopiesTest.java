@@ -145,7 +145,7 @@ class RemainingCopiesTest {
          * member, and may now be the only node with that member's state.
          */
         @Test
-        void join_request_counts_only_if_it_was_sent_after_all_other_nodes_had_asked_to_join() {
+        void join_request_shows_that_a_node_has_no_state_only_if_sent_after_all_others_asked_to_join() {
             ask("b", 1, 0, ALL);
             long old = copies.round();
             ask("c", 1, 0, ALL);
@@ -161,7 +161,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void node_that_only_other_nodes_remember_must_also_ask_to_join() {
+        void node_that_only_other_nodes_remember_may_hold_state_until_it_also_asks_to_join() {
             confirm("b", List.of("a", "c", "d"));
             confirm("c", ALL);
             assertEquals(false, copies.noOtherNodeHasState());
@@ -173,7 +173,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void join_request_from_a_member_that_lost_its_files_does_not_count() {
+        void join_request_from_a_member_that_lost_its_files_does_not_prove_that_no_other_node_has_state() {
             for (List<String> remembered : List.of(List.<String>of(), List.of("b"))) {
                 confirm("b", remembered);
                 confirm("c", ALL);
@@ -185,7 +185,7 @@ class RemainingCopiesTest {
 
         /** Such nodes may be members of another group with the same name. */
         @Test
-        void join_requests_from_nodes_that_no_member_remembers_are_ignored() {
+        void join_requests_from_unknown_nodes_do_not_prevent_concluding_that_no_other_node_has_state() {
             for (int i = 0; i < 300; i++) {
                 ask("z" + i, 1, 0, List.of("z" + i, "w"));
             }
@@ -200,7 +200,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void join_request_from_a_node_that_was_never_a_member_has_no_effect() {
+        void later_join_request_from_a_stranger_keeps_the_conclusion_that_no_other_node_has_state() {
             confirm("b", ALL);
             confirm("c", ALL);
             confirm("b", ALL);
@@ -212,7 +212,7 @@ class RemainingCopiesTest {
 
         /** The other node has all of this member's entries, so there is nothing to save. */
         @Test
-        void blocked_member_yields_to_newer_retained_state_without_writing_a_rescue_file() {
+        void blocked_member_gives_up_its_state_without_a_rescue_file_if_another_node_retains_a_newer_one() {
             Group a = cluster.group("a");
             List<Path> files = cluster.rescueFiles("a");
             StateCopy newer =

@@ -114,7 +114,7 @@ class RepeatedCallsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void each_id_is_executed_once_and_always_has_the_same_result(String algorithm) {
+    void service_call_repeated_with_the_same_call_id_is_executed_once_and_returns_the_same_result(String algorithm) {
         Seeds.fixedAndFresh("repeated calls", 2, 1).forEach(seed -> {
             ClusterSim.Plan plan = CollectivesTest.plan(seed, new ServicesFactory());
             Clients clients = new Clients(seed, algorithm);

@@ -45,7 +45,7 @@ class ReportedStateTest {
     }
 
     @Test
-    void a_silent_member_does_not_fill_the_small_disks_of_the_others() {
+    void members_with_small_disks_report_no_disk_failure_while_another_member_is_silent() {
         runOnDisk(Schedule.quiet(1, 3)
                 .load(new Schedule.Load(8_000, 10_000, 1_000, 1))
                 .faults(

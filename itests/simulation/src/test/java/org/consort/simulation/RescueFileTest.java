@@ -55,7 +55,7 @@ class RescueFileTest {
     }
 
     @Test
-    void a_member_does_not_yield_while_a_model_is_being_updated() {
+    void member_abandons_its_timeline_only_after_its_models_bundle_has_been_replaced() {
         run(1, 900);
     }
 

@@ -120,7 +120,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_node_saves_its_undelivered_entries_before_a_snapshot_replaces_its_log(long seed) {
+    void node_writes_its_undelivered_entries_to_a_file_before_a_snapshot_replaces_its_log(long seed) {
         new DurableScenario(seed, 3)
                 .withLoadEvery(20)
                 .then(new Fault.Split(Set.of("a"), 150), 100)
@@ -221,7 +221,7 @@ class RestartTest {
     /** While the snapshot is written, the group writes more entries than it can retain for a slow node. */
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_node_follows_the_log_while_it_writes_its_first_snapshot(long seed) {
+    void joiner_keeps_up_with_the_log_and_stays_a_member_while_it_writes_its_first_snapshot(long seed) {
         String who = seed % 2 == 0 ? "c" : "d";
         new DurableScenario(seed, 3)
                 .withSetting("storage.log.bytes", "100000000")
@@ -502,7 +502,7 @@ class RestartTest {
     }
 
     @Test
-    void a_hanging_disk_is_reported_after_an_exclusion_too() {
+    void hanging_disk_is_reported_in_the_status_even_after_its_member_was_excluded() {
         new DurableScenario(1, 3)
                 .withLoadEvery(300)
                 .then(new Fault.DiskHangs("b", FOREVER))
@@ -513,7 +513,7 @@ class RestartTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_forced_node_does_not_take_over_a_working_majority(long seed) {
+    void node_forced_to_continue_alone_and_the_restarted_majority_stay_separate_groups_and_report_it(long seed) {
         new DurableScenario(seed, 3)
                 .kill("a")
                 .kill("b")
@@ -652,7 +652,7 @@ class RestartTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    void a_node_that_restarts_with_a_small_heap_is_refused_unless_its_vote_is_needed(long seed) {
+    void node_whose_heap_is_too_small_for_the_state_is_refused_unless_the_majority_needs_it(long seed) {
         String small = node(seed);
         String other = node(seed + 1);
         String third = node(seed + 2);
@@ -674,7 +674,7 @@ class RestartTest {
     }
 
     @Test
-    void pause_of_all_nodes_does_not_admit_a_voter_with_a_small_heap() {
+    void voter_whose_heap_is_too_small_for_the_state_is_not_admitted_after_all_nodes_have_paused() {
         DurableScenario scenario =
                 new DurableScenario(2, 5).withStateOf(1 << 30).withLoadEvery(200);
         scenario.check("a", process -> scenario.smallNodes.add("e"))

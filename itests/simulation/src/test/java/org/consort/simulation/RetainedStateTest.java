@@ -107,7 +107,7 @@ class RetainedStateTest {
 
     /** Node c is partitioned first, and is blocked with an old state. Node b is partitioned later, and yields to a. */
     @Test
-    void blocked_member_yields_to_a_node_that_has_retained_a_newer_state() {
+    void blocked_member_adopts_the_newer_state_that_another_node_has_retained() {
         for (long then : moments(3_000, 3_600, 20)) {
             SimResult result = keeps(
                     RingRuns::whole,
@@ -282,7 +282,8 @@ class RetainedStateTest {
          * that the node has ordered since.
          */
         @Test
-        void a_member_that_continued_with_retained_state_saves_all_of_it_when_it_yields() throws IOException {
+        void member_forced_with_retained_state_writes_all_of_it_to_a_rescue_file_when_its_side_yields()
+                throws IOException {
             withStateRetainedAtC();
             Group c = cluster.group("c");
             cluster.await("c looks for others", () -> c.stateDetail().contains("--force"));
@@ -300,7 +301,8 @@ class RetainedStateTest {
          * lacks earlier entries as well.
          */
         @Test
-        void a_member_that_joined_after_a_split_saves_the_whole_state_when_it_yields() throws IOException {
+        void member_that_joined_after_a_split_writes_the_whole_state_to_a_rescue_file_when_its_side_yields()
+                throws IOException {
             cluster.seeds("a", "b", "c", "d");
             cluster.startAll("a", "b", "c");
             cutOff("c");
@@ -323,7 +325,7 @@ class RetainedStateTest {
          * Other nodes wait for a node that has retained the group's state, but not for a node that has only its files.
          */
         @Test
-        void a_node_that_joins_again_reports_that_it_has_retained_the_state() {
+        void crash_report_of_a_rejoining_node_says_that_it_has_retained_the_state() {
             withStateRetainedAtC();
             Group c = cluster.group("c");
             cluster.await("c has read its last view", () -> c.stateDetail().contains("--force"));

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RetainedTailTest {
     @ParameterizedTest
     @CsvSource({"ring, 3", "ring, 5", "quorum, 3", "quorum, 5"})
-    void the_group_continues_with_every_acknowledged_entry(String protocol, int members) {
+    void entry_acknowledged_by_a_dead_member_survives_a_protocol_failure_before_the_others_deliver_it(
+            String protocol, int members) {
         Seeds.fixedAndFresh("RetainedTailTest", 20, 2)
                 .forEach(seed ->
                         new Run(seed).run(protocol.equals("ring") ? new RingFactory() : new QuorumFactory(), members));

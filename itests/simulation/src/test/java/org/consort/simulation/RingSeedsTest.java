@@ -43,7 +43,7 @@ class RingSeedsTest {
                 1841114789240233L,
                 1841118905841055L
             })
-    void complete_nodes_pass_seeds_that_failed_in_the_past(long seed) {
+    void complete_nodes_violate_no_property_with_seeds_that_failed_in_the_past(long seed) {
         RingRuns.WORLD.pass(seed);
     }
 
@@ -62,7 +62,7 @@ class RingSeedsTest {
                 1838543083735802L,
                 1838543083736515L
             })
-    void ring_protocol_without_the_host_passes_seeds_that_failed_in_the_past(long seed) {
+    void ring_protocol_without_the_host_violates_no_property_with_seeds_that_failed_in_the_past(long seed) {
         RingRuns.BARE.pass(seed);
     }
 
@@ -115,20 +115,20 @@ class RingSeedsTest {
 
     @Test
     @Tag("full")
-    void rings_that_bypass_members_pass_fresh_seeds() {
+    void rings_that_bypass_members_violate_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("BYPASS", 50).forEach(RingRuns.BYPASS::pass);
         Seeds.fresh("BYPASS_WORLD", 25).forEach(RingRuns.BYPASS_WORLD::pass);
     }
 
     @Test
     @Tag("full")
-    void ring_protocol_without_the_host_passes_fresh_seeds() {
+    void ring_protocol_without_the_host_violates_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("BARE", 200).forEach(RingRuns.BARE::pass);
     }
 
     @Test
     @Tag("full")
-    void complete_nodes_pass_fresh_seeds() {
+    void complete_nodes_violate_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("WORLD", 50).forEach(RingRuns.WORLD::pass);
     }
 }

@@ -30,7 +30,7 @@ class ServiceReleasesTest {
     }
 
     @Test
-    void releases_pass_fresh_seeds() {
+    void acknowledged_results_stay_valid_across_rollouts_of_service_releases_with_fresh_seeds() {
         Seeds.fresh("ServiceReleasesTest", 15).forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE));
     }
 
@@ -56,7 +56,7 @@ class ServiceReleasesTest {
         "UNCHECKED_REPLAY, True",
         "STALE_READS, True"
     })
-    void checker_detects_each_planted_bug(ReleaseFlaw flaw, String rule) {
+    void checker_detects_each_bug_planted_in_the_rollout_of_service_releases(ReleaseFlaw flaw, String rule) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             try {
                 OperatorRun.runWithService(seed, flaw);

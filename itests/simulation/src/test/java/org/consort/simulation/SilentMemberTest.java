@@ -129,7 +129,8 @@ class SilentMemberTest {
 
     @ParameterizedTest
     @MethodSource("table")
-    void clients_of_the_majority_wait_for_400_ms_at_most(Stack stack, Failure failure) {
+    void clients_on_the_majority_side_wait_at_most_400_ms_when_members_fall_silent_or_return(
+            Stack stack, Failure failure) {
         List<Victims> possible = VICTIMS.stream()
                 .filter(victims -> !failure.isOfOneLink() || !victims.ranks().contains(0))
                 .toList();
@@ -167,13 +168,13 @@ class SilentMemberTest {
     @ParameterizedTest
     @EnumSource(names = {"PAUSE", "DEAF"})
     @Tag("full")
-    void wait_limit_also_holds_when_two_neighbours_fail_in_a_larger_ring(Failure failure) {
+    void clients_wait_at_most_400_ms_when_two_neighbours_fail_in_a_ring_of_nine(Failure failure) {
         assertEquals(List.of(), run(Stack.RING.plan, failure, new Victims(9, Set.of(0, 1)), 4));
     }
 
     @ParameterizedTest
     @EnumSource
-    void wait_limit_check_detects_a_protocol_that_waits_too_long(Stack stack) {
+    void check_of_the_400_ms_wait_limit_fails_if_the_response_timeout_is_450_ms(Stack stack) {
         ClusterSim.Plan slow = stack.plan.with(Map.of("response.timeout.ms", "450"));
 
         assertNotEquals(List.of(), run(slow, Failure.PAUSE, VICTIMS.get(0), 4));

@@ -68,7 +68,7 @@ class StableLeaderTest {
 
     /** Sending a block of 256 KiB takes longer than the response timeout, so the members must adapt that timeout. */
     @Test
-    void large_blocks_at_8_mbit_s_cause_few_elections() {
+    void large_blocks_on_8_mbit_s_links_cause_at_most_two_elections() {
         Schedule schedule = Schedule.quiet(SEED, 3)
                 .load(new Schedule.Load(20_000, 600_000, 1 << 18, 1))
                 .withExtraFaults(everywhere(NAMES.stream().map(name -> new Fault.Throttle(name, 1_000_000, 30_000))));

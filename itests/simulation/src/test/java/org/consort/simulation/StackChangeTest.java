@@ -51,7 +51,7 @@ class StackChangeTest {
     private static final ProtocolStack OTHER = new ProtocolStack("ring", Map.of("window.bytes", "9000"));
 
     @Test
-    void log_continues_in_a_new_epoch_at_every_member() {
+    void every_member_enters_a_new_epoch_after_a_stack_change() {
         Schedule schedule = Schedule.quiet(1, 3).faults(Schedule.at(200, new Fault.ChangeStack("b", OTHER)));
         SimResult result = RingRuns.whole(schedule);
         result.orThrow("");
@@ -150,12 +150,12 @@ class StackChangeTest {
     }
 
     @Test
-    void complete_nodes_pass_fixed_seeds_while_their_stack_is_changed() {
+    void complete_nodes_violate_no_property_under_random_faults_and_stack_changes() {
         Seeds.fixed(100).forEach(RingRuns.STACKS::pass);
     }
 
     @Test
-    void complete_nodes_pass_fixed_seeds_while_they_migrate_between_transports() {
+    void complete_nodes_violate_no_property_under_random_faults_and_transport_migrations() {
         Seeds.fixed(100).forEach(RingRuns.TRANSPORTS::pass);
     }
 
@@ -278,7 +278,7 @@ class StackChangeTest {
 
         @ParameterizedTest
         @ValueSource(ints = {0, 10, 20, 30, 40, 50, 60, 70, 80, 90})
-        void missing_consent_of_one_member_delays_other_writes_only_briefly(int afterHeartbeats) {
+        void missing_vote_of_one_member_on_a_stack_change_delays_other_writes_by_at_most_20_ms(int afterHeartbeats) {
             cluster.startAll("a", "b", "c");
             cluster.cut("c", "a");
             // The ring orders this entry only when it has bypassed c.
@@ -393,7 +393,8 @@ class StackChangeTest {
          */
         @ParameterizedTest
         @CsvSource({"0, 60000", "40, 15000"})
-        void a_group_that_orders_nothing_while_it_starts_does_not_advise_force(int stopsAfter, int millis) {
+        void stall_right_after_the_start_is_reported_as_still_starting_without_advice_to_force(
+                int stopsAfter, int millis) {
             cluster.extraProtocols = List.of(stallingAfter(stopsAfter));
             cluster.settings = cluster.settings.seeds("sim-a").protocol("stalling");
             cluster.startAll("a");

@@ -60,7 +60,7 @@ class SubmittedOnceTest extends Scenarios {
     }
 
     @Test
-    void a_retry_at_another_member_is_acknowledged_with_the_first_receipt() {
+    void retry_with_the_same_message_id_at_any_member_returns_the_first_receipt_and_is_delivered_once() {
         cluster.startAll("a", "b", "c");
         List<Message> heard = receivedBy("c");
         Receipt first = submit("a", "hello", "order-1");

@@ -68,7 +68,7 @@ class SuspendTest {
     }
 
     @Test
-    void a_node_that_has_left_and_never_returns_does_not_block_the_next_refresh() {
+    void group_resumes_after_a_host_bundle_refresh_without_waiting_for_a_node_that_left_for_good() {
         suspend(c, FOREVER, settings);
         c.kill(false);
         write(a, "new");
@@ -81,7 +81,7 @@ class SuspendTest {
     }
 
     @Test
-    void bootstrap_always_does_not_continue_with_an_older_state() {
+    void node_resumed_with_bootstrap_always_adopts_the_newer_state_instead_of_its_own_older_state() {
         suspend(a, 5_000, settings.with("bootstrap", "always"));
         write(b, "new");
         suspend(b, 6_000, settings);
@@ -109,7 +109,8 @@ class SuspendTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void a_node_that_has_failed_still_writes_its_rescue_file(boolean isRefreshed) throws IOException {
+    void failed_node_writes_its_rescue_file_once_the_disk_allows_it_with_or_without_a_bundle_refresh(
+            boolean isRefreshed) throws IOException {
         suspend(b, FOREVER, settings);
         suspend(c, FOREVER, settings);
         Path blocked = block(a);
@@ -129,7 +130,7 @@ class SuspendTest {
     }
 
     @Test
-    void a_rescue_file_that_could_not_be_written_is_written_after_a_refresh() throws IOException {
+    void rescue_file_that_could_not_be_written_is_still_written_after_a_host_bundle_refresh() throws IOException {
         Path blocked = block(c);
         List<Runnable> repairs = List.of(site.cut(c, a), site.cut(c, b));
         pass(2_000);

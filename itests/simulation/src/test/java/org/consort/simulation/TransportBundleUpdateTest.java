@@ -35,7 +35,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void member_keeps_its_incarnation_if_the_transport_update_exceeds_the_suspicion_timeout() {
+    void member_keeps_its_incarnation_if_replacing_its_transport_bundle_outlasts_the_suspicion_timeout() {
         cluster.startAll("a", "b", "c");
         List<MemberId> selves =
                 List.of(cluster.group("a").self(), cluster.group("b").self());
@@ -63,7 +63,7 @@ class TransportBundleUpdateTest extends Scenarios {
     }
 
     @Test
-    void a_group_that_waits_for_an_update_names_the_member_and_does_not_blame_the_protocol() {
+    void group_blocked_by_a_transport_bundle_replacement_names_the_member_and_does_not_blame_the_protocol() {
         assumeRing("the quorum protocol reports by itself that it has no leader");
         cluster.startAll("a", "b");
         assertTrue(take("b"));
@@ -114,7 +114,7 @@ class TransportBundleUpdateTest extends Scenarios {
 
     /** Otherwise, the ejected member's untrusted state could win over a correct state with fewer entries. */
     @Test
-    void an_ejected_member_does_not_retain_its_state_when_its_update_fails() {
+    void ejected_member_does_not_retain_its_state_when_its_transport_bundle_is_removed() {
         cluster.settings = cluster.settings.with("replace.limit.ms", "3000");
         cluster.startAll("a", "b", "c");
         cluster.submit("b", "eject a");
@@ -185,7 +185,7 @@ class TransportBundleUpdateTest extends Scenarios {
      * the timeout of the first update expired.
      */
     @Test
-    void timeout_of_an_earlier_update_does_not_abort_a_later_update() {
+    void timeout_of_an_earlier_transport_bundle_replacement_does_not_abort_a_later_replacement() {
         cluster.startAll("a", "b", "c");
         MemberId before = cluster.group("b").self();
         assertTrue(take("b"));

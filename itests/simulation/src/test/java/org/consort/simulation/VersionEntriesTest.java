@@ -27,7 +27,7 @@ class VersionEntriesTest extends Scenarios {
     }
 
     @Test
-    void malformed_or_false_version_entries_stop_no_member_and_raise_no_level() {
+    void malformed_or_false_version_entries_stop_no_member_and_do_not_raise_the_version_level() {
         cluster.startAll("a", "b");
         submit(new ByteWriter(), Delivery.ATOMIC);
         submit(new ByteWriter().putByte(1).putInt(1).putText("host/-1.x"), Delivery.ATOMIC);
@@ -37,7 +37,7 @@ class VersionEntriesTest extends Scenarios {
     }
 
     @Test
-    void raise_request_takes_effect_only_if_it_is_ordered_in_its_own_view_and_sent_by_an_operator() {
+    void request_to_raise_the_version_level_must_be_ordered_in_its_own_view_and_come_from_an_operator() {
         cluster.startAll("a");
         ByteWriter stale = VersionLevels.raiseEntry(cluster.group("a").view());
         cluster.start("b");

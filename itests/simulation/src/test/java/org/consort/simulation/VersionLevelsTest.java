@@ -87,7 +87,7 @@ class VersionLevelsTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
-    void level_rises_only_when_all_voters_support_it_and_then_keeps_outdated_nodes_out(long seed) {
+    void version_level_rises_only_when_all_voters_support_it_and_then_keeps_outdated_nodes_out(long seed) {
         new Scenario(seed, 0, Flaw.NONE)
                 .update("a", 1)
                 .restart("b", 1)
@@ -123,7 +123,7 @@ class VersionLevelsTest {
     }
 
     @Test
-    void model_replaced_during_a_version_raise_adopts_the_new_level_or_stops_if_it_is_too_old() {
+    void model_replaced_while_the_version_level_rises_adopts_that_level_or_stops_if_it_is_too_old() {
         new Scenario(1, 0, Flaw.NONE)
                 .restartAll(1)
                 .remove("b")

@@ -33,17 +33,17 @@ class AcknowledgedSurvivesTest {
     private static final MemberId C = new MemberId("c", 1);
 
     @Test
-    void a_state_with_all_submissions_passes() {
+    void final_state_that_contains_all_acknowledged_submissions_is_not_a_violation() {
         assertFalse(isCaught(history(false, crash(A)), 2));
     }
 
     @Test
-    void a_loss_after_the_death_of_a_minority_is_caught() {
+    void losing_an_acknowledged_submission_after_the_death_of_a_minority_is_caught() {
         assertTrue(isCaught(history(false, crash(A)), 1));
     }
 
     @Test
-    void single_member_view_that_omits_live_members_does_not_excuse_a_loss() {
+    void losing_an_acknowledged_submission_is_caught_even_after_a_one_member_view_that_omits_live_members() {
         History history = history(false, new Event.Installed(A, view(1, 2, A), 2), crash(A));
 
         assertFalse(AcknowledgedSurvives.permitsLoss(history));
@@ -52,7 +52,7 @@ class AcknowledgedSurvivesTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void only_a_durable_group_has_to_survive_the_death_of_a_majority(boolean durable) {
+    void losing_an_acknowledged_submission_after_a_majority_dies_is_caught_only_in_a_durable_group(boolean durable) {
         assertEquals(durable, isCaught(history(durable, crash(A), crash(B)), 1));
     }
 

@@ -26,7 +26,7 @@ class MajorityContinuesTest {
     }
 
     @Test
-    void members_that_crashed_left_or_stopped_do_not_count_against_the_majority() {
+    void shrinking_view_is_accepted_if_the_omitted_members_have_crashed_left_or_stopped() {
         begin("abcd");
         history.add(new Event.Ended(id('c'), Event.How.CRASHED));
         install(2, "abd");
@@ -39,7 +39,7 @@ class MajorityContinuesTest {
     }
 
     @Test
-    void stopped_member_that_adopted_a_state_again_counts_against_the_majority() {
+    void half_of_a_view_that_continues_without_a_stopped_member_that_has_a_state_again_is_caught() {
         begin("ab");
         history.add(new Event.Stopped(id('b')));
         history.add(new Event.Adopted(id('b'), 1, 1));

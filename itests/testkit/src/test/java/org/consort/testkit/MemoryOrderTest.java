@@ -81,7 +81,7 @@ class MemoryOrderTest {
     }
 
     @Test
-    void session_that_does_not_read_its_own_unreleased_write_is_caught() {
+    void session_that_does_not_see_its_own_write_before_that_write_is_published_is_caught() {
         order.read("a", "x", 0, Optional.of(9L));
         caught("its own write");
     }

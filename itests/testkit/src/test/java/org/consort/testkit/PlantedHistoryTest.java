@@ -101,7 +101,7 @@ class PlantedHistoryTest {
     }
 
     @Test
-    void events_before_a_new_timeline_are_still_checked_by_the_strict_rules() {
+    void wrong_outcome_recorded_before_a_new_timeline_starts_is_still_caught() {
         Event.Delivered last = good.all(Event.Delivered.class).get(9);
         good.add(new Event.Settled(last.at(), last.tag(), acknowledged(last.index() + 1)));
         View view = good.all(Event.Installed.class).get(0).view();

@@ -76,7 +76,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void live_member_may_have_installed_a_view_that_the_forced_member_had_received_but_not_delivered() {
+    void forcing_a_member_is_accepted_if_it_had_received_the_later_view_that_a_live_member_installed() {
         install('a', TIMELINE, 1, "abcde");
         install('b', TIMELINE, 2, "abcd");
         crash("cde");
@@ -87,7 +87,7 @@ class RemainingCopiesContinueTest {
     }
 
     @Test
-    void new_timeline_that_starts_with_several_members_is_checked_at_its_first_view() {
+    void new_timeline_of_several_members_is_caught_if_one_of_them_had_already_installed_a_later_view() {
         install('a', TIMELINE, 1, "abcde");
         install('b', TIMELINE, 2, "abcd");
         crash("cde");

@@ -33,7 +33,7 @@ class HangDetectorTest {
     private int abandoned;
 
     @Test
-    void a_hang_is_reported_until_the_call_returns() {
+    void hanging_protocol_call_is_reported_as_blocking_the_group_until_the_call_returns() {
         inProtocol(context -> {
             assertEquals(State.ACTIVE, sample(3));
             assertEquals(State.BLOCKED, sample(1));
@@ -72,7 +72,7 @@ class HangDetectorTest {
 
     @Test
     @Timeout(60)
-    void abandoned_thread_can_never_call_the_host_again() {
+    void thread_abandoned_in_a_hanging_protocol_call_cannot_call_the_host_when_it_wakes_up() {
         CompletableFuture<Void> hangs = new CompletableFuture<>();
         CompletableFuture<Void> wakes = new CompletableFuture<>();
         CompletableFuture<Void> reached = new CompletableFuture<>();

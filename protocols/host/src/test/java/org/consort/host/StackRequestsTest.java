@@ -34,7 +34,7 @@ class StackRequestsTest {
     }
 
     @Test
-    void control_characters_are_refused() {
+    void stack_change_with_a_control_character_in_a_setting_name_or_value_is_refused() {
         StackRequests requests = new StackRequests(() -> "", task -> {}, CompletableFuture::new);
         Map.of(
                         ProtocolStack.of("ring").with("window.bytes", "\n1048576"),

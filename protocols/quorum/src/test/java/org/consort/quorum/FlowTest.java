@@ -36,7 +36,7 @@ class FlowTest {
     }
 
     @Test
-    void slow_follower_causes_back_pressure_but_is_not_reported() {
+    void slow_follower_causes_back_pressure_but_the_leader_does_not_ask_to_remove_it() {
         Cluster cluster = new Cluster(3, Map.of("log.bytes", "65536", "window.bytes", "4096"));
         long[] answers = new long[1];
         cluster.lose(sent -> sent.from().equals("c") && sent.kind() == MessageKind.APPENDED && answers[0]++ % 5 != 0);

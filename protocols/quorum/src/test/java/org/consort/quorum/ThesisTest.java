@@ -82,7 +82,7 @@ class ThesisTest {
      * can conclude on its own that an entry is on a quorum.
      */
     @Test
-    void s3_6_2_follower_does_not_commit_an_entry_of_an_earlier_term_by_counting_either() {
+    void s3_6_2_follower_does_not_commit_an_entry_of_an_earlier_term_by_counting_its_replicas() {
         Cluster cluster = new Cluster(3, SMALL);
         cluster.isolate("a");
         cluster.at("a").submit(1, LARGE);
@@ -143,7 +143,7 @@ class ThesisTest {
      * member has to wait for an election timeout.
      */
     @Test
-    void s3_10_leadership_is_handed_over_without_a_timeout() {
+    void s3_10_leaving_leader_hands_over_leadership_without_waiting_for_an_election_timeout() {
         Cluster cluster = new Cluster(3, Map.of());
         cluster.at("a").submit(1, 100);
         cluster.at("b").submit(2, 100);
@@ -163,7 +163,7 @@ class ThesisTest {
      * acknowledgement is backed by a quorum of the whole view.
      */
     @Test
-    void s4_1_members_join_one_at_a_time_and_vote_at_once() {
+    void s4_1_members_join_one_at_a_time_and_become_voters_as_soon_as_their_view_is_committed() {
         Cluster cluster = new Cluster(1, Map.of());
         cluster.at("a").admit("b");
         cluster.at("a").admit("c");
@@ -201,7 +201,7 @@ class ThesisTest {
      * is enough.
      */
     @Test
-    void s4_3_a_joint_configuration_needs_both_majorities() {
+    void s4_3_joint_configuration_commits_only_with_majorities_of_both_the_old_and_the_new_voters() {
         Cluster cluster = new Cluster(5, Map.of());
         cluster.lose(sent -> sent.from().equals("a")
                 && (sent.to().equals("b") || sent.to().equals("c"))

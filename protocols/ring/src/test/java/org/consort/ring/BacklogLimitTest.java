@@ -43,7 +43,7 @@ class BacklogLimitTest {
     }
 
     @Test
-    void a_member_catches_up_although_it_is_slower_than_the_ring() {
+    void ring_is_slowed_to_half_the_speed_of_a_slow_bypassed_member_until_its_backlog_is_drained() {
         limit.changed(LIMIT_BYTES / 2);
         int confirmedBytes = 100_000;
 

@@ -70,7 +70,7 @@ class BypassTest {
     }
 
     @Test
-    void ring_stops_sending_again_after_a_bypassed_member_has_returned() {
+    void idle_ring_sends_no_frames_once_a_bypassed_member_has_returned() {
         ProtocolSim sim = bypassing("c", idle(3), 500);
         run(sim, 1_000);
         Map<String, Long> sends = sim.sends();
@@ -81,7 +81,7 @@ class BypassTest {
     }
 
     @Test
-    void a_bypassed_member_counts_for_the_quorum() {
+    void ring_that_needs_a_bypassed_member_for_its_majority_delivers_again_when_that_member_returns() {
         ProtocolSim sim = bypassing("e", idle(5), 1_000);
         SubmissionTag missed = sim.submit("a", Delivery.ATOMIC);
         assertTrue(delivers(sim, "a", missed, 100));

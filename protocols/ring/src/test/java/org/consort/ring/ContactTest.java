@@ -29,7 +29,7 @@ class ContactTest {
      * e.
      */
     @Test
-    void survivors_do_not_continue_if_any_of_them_knows_that_the_dead_had_excluded_it() {
+    void survivors_do_not_continue_if_one_of_them_knows_that_the_dead_members_had_excluded_it() {
         ProtocolSim sim = started(silent(1, 5));
         run(sim, 60);
         apart(sim, "c", "d");
@@ -58,7 +58,7 @@ class ContactTest {
      * died in contact with c.
      */
     @Test
-    void member_that_a_view_was_decided_without_does_not_continue_even_if_the_view_contains_it() {
+    void member_that_missed_the_vote_on_a_view_containing_it_does_not_continue_when_the_deciders_die() {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 60);
         List<Integer> kinds = new ArrayList<>();
@@ -83,7 +83,7 @@ class ContactTest {
     }
 
     @Test
-    void death_counts_as_in_contact_only_if_that_is_reported_after_the_crash() {
+    void report_that_a_member_died_while_in_contact_is_ignored_until_its_crash_is_known() {
         View view = QuorumTest.view(View.Policy.MAJORITY, 3);
         MemberId b = view.members().get(1).id();
         MemberStatus status = new MemberStatus();
@@ -101,7 +101,7 @@ class ContactTest {
      * on a cut link, so b's death wrongly reduced the quorum of the member that b had excluded.
      */
     @Test
-    void a_member_that_was_left_out_does_not_continue_when_the_others_have_died() {
+    void member_excluded_from_a_later_view_does_not_continue_alone_when_the_others_have_died() {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 60);
         cut(sim, "a", "b", 700);

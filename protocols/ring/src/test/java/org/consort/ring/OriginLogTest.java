@@ -42,7 +42,7 @@ class OriginLogTest {
     }
 
     @Test
-    void block_order_maps_numbers_to_their_senders_while_it_grows_and_is_trimmed() {
+    void block_order_maps_sequence_numbers_to_their_senders_while_it_grows_and_is_trimmed() {
         BlockOrder numbers = new BlockOrder();
         for (int i = 0; i < 1000; i++) {
             numbers.append(i % 255);

@@ -25,7 +25,7 @@ class QuorumTest {
     }
 
     @Test
-    void members_proven_dead_do_not_count_so_a_single_survivor_may_continue() {
+    void single_survivor_of_three_may_continue_only_if_both_other_members_are_proven_dead() {
         View three = view(View.Policy.MAJORITY, 3);
         assertTrue(Quorum.permits(three, ranks(2), dead(0, 1), ALL));
         assertFalse(Quorum.permits(three, ranks(2), dead(0), ALL));
@@ -41,7 +41,7 @@ class QuorumTest {
     }
 
     @Test
-    void survivor_of_two_may_continue_if_the_other_is_proven_dead_even_out_of_contact() {
+    void survivor_of_two_may_continue_if_the_other_is_proven_dead_even_if_it_died_while_unreachable() {
         View two = view(View.Policy.MAJORITY, 2);
         assertTrue(Quorum.permits(two, ranks(1), new DeadRanks(ranks(0), ranks()), ALL));
         assertFalse(Quorum.permits(two, ranks(1), new DeadRanks(ranks(), ranks()), ALL));
@@ -118,14 +118,14 @@ class QuorumTest {
     }
 
     @Test
-    void a_static_quorum_counts_names_of_the_configured_set() {
+    void static_policy_needs_a_majority_of_the_configured_members_even_if_the_others_are_proven_dead() {
         View view = view(View.Policy.STATIC, 3);
         assertTrue(Quorum.permits(view, ranks(0, 1), dead(), ALL));
         assertFalse(Quorum.permits(view, ranks(2), dead(0, 1), ALL));
     }
 
     @Test
-    void static_group_can_grow_from_its_bootstrap_node_but_cannot_shrink_before_it_is_a_quorum() {
+    void static_group_still_below_its_quorum_may_change_its_view_only_with_all_current_members() {
         assertTrue(Quorum.permits(view(View.Policy.STATIC, 1), ranks(0), dead(), ALL));
         assertTrue(Quorum.permits(view(View.Policy.STATIC, 2), ranks(0, 1), dead(), ALL));
         assertFalse(Quorum.permits(view(View.Policy.STATIC, 2), ranks(0), dead(1), ALL));

@@ -72,7 +72,7 @@ class ViewChangeAcceptorTest {
     }
 
     @Test
-    void a_new_ballot_asks_for_missing_blocks_at_once() {
+    void proposal_with_a_higher_ballot_requests_the_missing_blocks_again_without_delay() {
         acceptor.propose(0, LOW, oneBlockOf(0), 1);
         acceptor.propose(1, HIGH, oneBlockOf(0), 2);
         assertEquals(List.of(MessageKind.FETCH, MessageKind.FETCH), sent.kinds);

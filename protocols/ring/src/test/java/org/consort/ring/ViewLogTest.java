@@ -16,7 +16,7 @@ class ViewLogTest {
             RingTopology.of(view, view.members().get(2).id(), RingSettings.ALL);
 
     @Test
-    void stabilizer_does_not_declare_a_number_stable_before_it_has_the_block() {
+    void sequence_number_is_not_declared_stable_before_the_stabilizing_member_has_its_block() {
         ViewLog log = new SentFrames().log(last);
         log.numbers().append(0);
         log.numbers().append(1);
@@ -31,7 +31,7 @@ class ViewLogTest {
     }
 
     @Test
-    void member_does_not_deliver_a_stable_number_before_it_has_the_block() {
+    void member_does_not_deliver_a_stable_sequence_number_before_it_has_the_block() {
         RingTopology second = RingTopology.of(view, view.members().get(1).id(), RingSettings.ALL);
         ViewLog log = new SentFrames().log(second);
         log.numbers().append(0);

@@ -24,7 +24,7 @@ class VoteCollectorTest {
      * still in the previous view.
      */
     @Test
-    void vote_record_is_held_back_until_the_successor_has_entered_the_view() {
+    void vote_started_during_a_view_change_gets_all_answers_even_if_a_successor_enters_the_view_late() {
         Schedule silent = Schedule.quiet(1, 3).load(new Schedule.Load(0, 0, 100, 1));
         ProtocolSim sim = new ProtocolSim(new RingFactory(), silent, Trace.last(200));
         sim.start();

@@ -51,7 +51,7 @@ class AeronSettingsTest {
     }
 
     @Test
-    void values_out_of_range_are_refused() {
+    void invalid_setting_values_are_refused() {
         refused("port", "port", "65536");
         refused("loops", "loops", "0");
         refused("bind", "bind", "127.0.0.1:80");

@@ -126,7 +126,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void random_datagrams_are_counted_and_unknown_streams_allocate_nothing() throws Exception {
+    void random_datagrams_are_counted_as_invalid_and_unknown_streams_allocate_no_buffers() throws Exception {
         Random random = new Random(7);
         try (DatagramSocket data = new DatagramSocket()) {
             for (int i = 0; i < 500; i++) {

@@ -36,7 +36,7 @@ class LinkSettingsTest {
     }
 
     @Test
-    void values_out_of_range_are_refused() {
+    void invalid_setting_values_are_refused() {
         refused("port", "port", "65536");
         refused("bind", "bind", "127.0.0.1:80");
         refused("advertised", "advertised", "a:b:c");

@@ -78,7 +78,7 @@ class StaggeredDialTest implements DialAttempt.Outcome {
     }
 
     @Test
-    void cancelling_leaves_nothing_open() {
+    void cancelling_a_dial_closes_all_its_connection_attempts_and_starts_no_more() {
         network.isCut = true;
         dial.start();
         network.run(450);

@@ -95,7 +95,7 @@ class StallDetectorTest {
     }
 
     @Test
-    void a_pause_of_this_process_does_not_count_against_the_peer() {
+    void pause_of_the_local_process_is_not_mistaken_for_a_stall_and_the_link_is_kept() {
         cutFor(260);
         network.skip(10_000);
         network.run(5_000);

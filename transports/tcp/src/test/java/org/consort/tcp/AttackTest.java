@@ -101,7 +101,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void randomly_corrupted_handshakes_do_no_harm() throws Exception {
+    void legitimate_link_keeps_working_after_randomly_corrupted_handshakes() throws Exception {
         Random random = new Random(7);
         for (int i = 0; i < 200; i++) {
             ByteBuf hello = wire(request("g", new MemberId("evil", 1), B));
@@ -136,7 +136,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void a_later_minor_version_with_more_fields_is_understood() throws Exception {
+    void handshake_of_a_later_minor_version_with_extra_fields_is_accepted() throws Exception {
         ByteBuf hello = wire(request("g", new MemberId("newer", 1), B));
         ByteBuf more = Unpooled.wrappedBuffer(hello, Unpooled.wrappedBuffer(new byte[10]))
                 .copy();
@@ -159,7 +159,7 @@ class AttackTest extends AttackContract {
     }
 
     @Test
-    void bad_frame_lengths_break_their_link_only() throws Exception {
+    void invalid_frame_length_is_counted_and_closes_only_the_link_that_carries_it() throws Exception {
         int[] lengths = {FRAME_LIMIT + 1, Integer.MAX_VALUE, -1, Integer.MIN_VALUE, WireFormat.GOODBYE_ACK};
         for (int length : lengths) {
             try (Socket socket = standing()) {

@@ -114,7 +114,7 @@ class CertificateIdentityTest {
 
     @Test
     @Tag("full")
-    void rsa_keys_are_supported() {
+    void signature_made_with_an_rsa_key_is_accepted_only_for_the_name_in_its_certificate() {
         Authority rsa = new Authority(folder.resolve("rsa"), "rsa-authority", Algorithm.rsa2048);
         CertificateIdentity c = identity(rsa, "c", as -> as);
         CertificateIdentity d = identity(rsa, "d", as -> as);

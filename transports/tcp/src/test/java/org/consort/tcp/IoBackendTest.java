@@ -23,7 +23,7 @@ class IoBackendTest {
     }
 
     @Test
-    void an_event_loop_survives_a_full_heap() throws Exception {
+    void event_loop_keeps_running_after_a_task_throws_an_out_of_memory_error() throws Exception {
         EventLoop loop = IoBackend.NIO.newLoop(Thread::new);
         try {
             loop.execute(() -> {

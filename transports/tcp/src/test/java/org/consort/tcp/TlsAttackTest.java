@@ -265,7 +265,7 @@ class TlsAttackTest {
     }
 
     @Test
-    void an_older_version_of_tls_is_denied() throws IOException {
+    void client_that_offers_only_tls_1_2_is_denied() throws IOException {
         try (SSLSocket old = RawTls.dial(port(victim), authority, "mallory")) {
             old.setEnabledProtocols(new String[] {"TLSv1.2"});
             assertThrows(SSLException.class, old::startHandshake);

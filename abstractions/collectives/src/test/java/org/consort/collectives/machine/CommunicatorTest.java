@@ -114,7 +114,7 @@ class CommunicatorTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 4})
-    void every_operation_has_the_right_result_for_small_and_large_data(int size) {
+    void every_collective_operation_gives_the_right_result_for_small_and_large_data(int size) {
         List<Communicator> members = start(size, FailureMode.ABORT);
         assertEquals(
                 IntStream.range(0, size).boxed().toList(),
@@ -132,7 +132,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void all_element_types_and_reductions_work() {
+    void all_reduce_computes_sum_product_min_and_max_for_every_numeric_element_type() {
         List<Communicator> members = start(2, FailureMode.ABORT);
         Map<Reduction, Integer> expected =
                 Map.of(Reduction.SUM, 2, Reduction.PRODUCT, -15, Reduction.MIN, -3, Reduction.MAX, 5);
@@ -150,7 +150,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void the_remaining_elements_of_a_buffer_are_copied() {
+    void all_reduce_copies_a_buffer_from_its_position_at_the_call_and_ignores_later_changes() {
         List<Communicator> members = start(2, FailureMode.ABORT);
         DoubleBuffer direct = ByteBuffer.allocateDirect(24)
                 .asDoubleBuffer()
@@ -168,7 +168,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void outstanding_operations_run_in_order_up_to_a_limit() {
+    void outstanding_broadcasts_complete_in_order_and_the_rest_fail_when_the_receiver_closes() {
         List<Communicator> members = start(2, FailureMode.ABORT);
         List<CompletableFuture<int[]>> ahead = IntStream.range(0, 1024)
                 .mapToObj(i -> members.get(0).broadcast(new int[] {i}, 0))
@@ -199,7 +199,7 @@ class CommunicatorTest {
     }
 
     @Test
-    void rank_is_reported_as_new_until_an_operation_has_completed() {
+    void recovered_communicator_lists_its_ranks_as_new_until_an_operation_has_completed() {
         List<Communicator> second = results(start(2, FailureMode.REBUILD), Communicator::recover);
         assertEquals(Set.of(0, 1), second.get(0).newRanks());
         results(second, Communicator::barrier);

@@ -30,7 +30,7 @@ class CheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Recorder.LOOSE, Recorder.LINES})
-    void state_stays_bounded_and_survives_the_crash_of_all_members_with_handlers(String type) {
+    void backlog_is_trimmed_and_state_survives_the_crash_of_all_members_with_handlers(String type) {
         commit(a, type, 100);
 
         assertTrue(c.save().length < a.save().length + 1000, "the backlog was not trimmed");
@@ -87,7 +87,7 @@ class CheckpointsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"dies", "is updated", "hangs"})
-    void another_member_takes_over_the_checkpoint_if_its_writer_dies_is_updated_or_hangs(String fault) {
+    void checkpoints_resume_after_their_writer_dies_hangs_or_has_its_bundle_replaced(String fault) {
         commit(a, Recorder.LOOSE, 2);
         a.control().submit(Change.of(Recorder.LOOSE, "fail@b").at(Target.members("b")));
         log.orderAll();
@@ -123,7 +123,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void late_voting_handler_replays_more_inline_changes_than_the_queue_limit() {
+    void voting_handler_registered_late_replays_more_changes_than_the_queue_limit_without_ejection() {
         TestLog large = TestLog.of("a").withHandlers();
         large.unchecked = true;
         TestMember late = large.join("b", large.get("a"));

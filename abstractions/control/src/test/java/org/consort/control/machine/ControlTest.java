@@ -31,7 +31,7 @@ class ControlTest {
     private final TestLog log = TestLog.of("a", "b", "c").withHandlers();
 
     @Test
-    void commits_everywhere_when_all_targets_succeed() {
+    void change_is_committed_at_all_members_when_all_targets_succeed() {
         Decision decision = decide(change("x=1"));
 
         assertEquals("COMMITTED SUCCEEDED SUCCEEDED SUCCEEDED", summary(decision));
@@ -39,7 +39,7 @@ class ControlTest {
     }
 
     @Test
-    void rolls_back_where_it_was_prepared_when_one_target_fails() {
+    void change_is_rolled_back_only_at_its_targets_when_one_target_fails_to_prepare() {
         Decision decision = decide(change("fail@b").at(Target.members("a", "b")));
 
         assertEquals("ROLLED_BACK SUCCEEDED FAILED", summary(decision));
@@ -67,7 +67,7 @@ class ControlTest {
     }
 
     @Test
-    void does_not_commit_without_any_target() {
+    void change_without_any_target_is_not_committed() {
         assertEquals("ROLLED_BACK", summary(decide(change("x").at(Target.where("role=nobody")))));
     }
 
@@ -90,7 +90,7 @@ class ControlTest {
     }
 
     @Test
-    void decides_when_a_target_leaves_before_it_answered() {
+    void majority_commits_a_change_although_one_target_crashes_before_answering() {
         CompletableFuture<Outcome<Decision>> conclusion = submit(change("x").decidedBy(CommitRule.majority()));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
@@ -117,7 +117,7 @@ class ControlTest {
     }
 
     @Test
-    void expires_when_a_target_never_answers() {
+    void change_expires_when_a_target_never_answers() {
         CompletableFuture<Outcome<Decision>> conclusion = submit(change("x"));
         log.orderAll();
         log.members.values().forEach(TestMember::step);
@@ -138,7 +138,7 @@ class ControlTest {
     }
 
     @Test
-    void marks_and_ejects_a_diverged_member_when_asked_to() {
+    void member_with_a_differing_result_is_marked_diverged_and_ejected_if_the_change_asks_for_it() {
         Decision decision =
                 decide(change("differ@c").decidedBy(CommitRule.majority()).ejectingOnMismatch());
 
@@ -176,7 +176,7 @@ class ControlTest {
     }
 
     @Test
-    void rejects_a_change_whose_type_is_not_registered_here() {
+    void change_is_rejected_if_its_type_is_not_registered_at_the_submitter() {
         Outcome<Decision> conclusion = submit(Change.of("unheard-of", "x")).join();
 
         assertEquals(
@@ -362,7 +362,7 @@ class ControlTest {
     }
 
     @Test
-    void history_heads_of_all_members_are_compared_at_the_same_log_position() {
+    void comparing_history_heads_succeeds_at_all_members_and_is_itself_recorded_in_the_history() {
         decide(change("x"));
         CompletableFuture<Outcome<Decision>> conclusion =
                 Outcome.of(log.get("b").control().compareHeads());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class HandlerExecutorTest {
 
     @Test
-    void conflicting_steps_run_one_after_another_in_order_on_many_threads() throws InterruptedException {
+    void handler_calls_with_the_same_key_run_sequentially_in_order_on_a_thread_pool() throws InterruptedException {
         int steps = 4_000;
         int keys = 5;
         ExecutorService workers = Executors.newFixedThreadPool(4);

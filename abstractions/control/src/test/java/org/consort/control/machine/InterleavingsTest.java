@@ -40,7 +40,7 @@ class InterleavingsTest {
     private static final Checkpoints.Sizes SMALL = new Checkpoints.Sizes(2000, 4000, 16);
 
     @Test
-    void members_agree_whatever_the_order_of_events() {
+    void members_stay_consistent_under_random_interleavings_of_events() {
         Long one = Long.getLong("consort.seed");
         LongStream seeds = one != null ? LongStream.of(one) : Seeds.fixedAndFresh("interleavings", 60, 60);
         seeds.forEach(seed -> {

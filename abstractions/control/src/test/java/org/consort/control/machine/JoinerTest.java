@@ -141,7 +141,7 @@ class JoinerTest {
     }
 
     @Test
-    void malformed_entries_are_counted_and_members_stay_consistent() {
+    void malformed_entries_are_counted_in_the_statistics_and_members_keep_equal_histories() {
         Random random = new Random(11);
         byte[] good = entryOf(Change.of(Recorder.LEDGER, "x").at(Target.where("role=worker or not zone=eu")));
         for (int i = 0; i < 3000; i++) {

@@ -22,7 +22,7 @@ class PreparedChangesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"fail@a", "good"})
-    void closed_handler_rolls_back_and_its_replacement_applies_the_decision(String argument) {
+    void closed_handler_rolls_back_its_prepared_change_and_its_replacement_applies_the_decision(String argument) {
         prepare(argument);
 
         handler.registration.close();
@@ -36,7 +36,7 @@ class PreparedChangesTest {
     }
 
     @Test
-    void leaving_member_rolls_back_even_though_its_workers_accept_no_more_tasks() {
+    void leaving_member_rolls_back_a_prepared_change_although_its_workers_accept_no_more_tasks() {
         prepare("open");
         b.machine.snapshot();
 
@@ -47,7 +47,7 @@ class PreparedChangesTest {
     }
 
     @Test
-    void an_ejected_member_rolls_back_if_its_queued_commit_is_discarded() {
+    void ejected_member_rolls_back_a_prepared_change_whose_queued_commit_is_discarded() {
         prepare("good");
         log.members.remove("b");
         log.settle();
@@ -67,7 +67,7 @@ class PreparedChangesTest {
     }
 
     @Test
-    void updated_model_waits_until_the_old_version_has_rolled_back() {
+    void new_model_bundle_waits_until_the_old_bundle_has_rolled_back_its_prepared_change() {
         var shared = new ConcurrentHashMap<String, Object>();
         b.model.attach(shared);
         prepare("open");

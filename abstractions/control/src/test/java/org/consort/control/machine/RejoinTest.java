@@ -116,7 +116,7 @@ class RejoinTest {
     }
 
     @Test
-    void a_replay_repeats_no_change_and_loses_no_queued_commit() {
+    void log_replay_during_a_rejoin_repeats_no_change_and_loses_no_queued_commit() {
         List<Long> effects = new ArrayList<>();
         TestMember c = log.get("c");
         c.control().register("inline", (InlineHandler) change -> {

@@ -108,7 +108,7 @@ class BranchesTest {
     }
 
     @Test
-    void a_condition_must_hold_for_every_row_of_its_range() {
+    void comparison_on_a_key_range_is_true_only_if_every_row_in_the_range_satisfies_it() {
         long first = cluster.settled(database.put(T, A, ONE));
         long second = run(Transaction.builder().put(T, A, ONE).put(T, B, new byte[] {-1}))
                 .revision();
@@ -204,7 +204,7 @@ class BranchesTest {
     }
 
     @Test
-    void the_rows_that_a_transaction_visits_are_limited() {
+    void transaction_whose_scans_visit_more_rows_than_the_limit_is_rejected() {
         Transaction.Builder rows = Transaction.builder();
         IntStream.range(0, 512).forEach(i -> rows.put(T, Key.of(i), ONE));
         run(rows);
@@ -234,7 +234,7 @@ class BranchesTest {
     }
 
     @Test
-    void large_transaction_may_exceed_the_row_limit_by_three_times_the_rows_in_the_database() {
+    void submit_large_raises_the_limit_of_visited_rows_by_three_times_the_rows_in_the_database() {
         Transaction.Builder rows = Transaction.builder();
         IntStream.range(0, 512).forEach(i -> rows.put(T, Key.of(i), ONE));
         run(rows);

@@ -71,7 +71,7 @@ class CoordinationTest {
     }
 
     @Test
-    void permits_are_granted_in_request_order_and_do_not_block_writes() {
+    void semaphore_permits_are_granted_in_request_order_and_do_not_block_writes() {
         List<CompletableFuture<LockHandle>> permits = Stream.of(b, b, a, a, a)
                 .map(at -> at.acquirePermit("t", K, 2, Optional.empty()))
                 .toList();
@@ -87,7 +87,7 @@ class CoordinationTest {
     }
 
     @Test
-    void lock_request_cancelled_during_a_model_update_does_not_leak_the_lock() {
+    void lock_request_cancelled_just_before_the_model_bundle_is_replaced_does_not_leak_the_lock() {
         LockHandle held = cluster.settled(a.lock(LockRequest.exclusive("t", K)));
         CompletableFuture<LockHandle> unwanted = b.lock(LockRequest.exclusive("t", K));
         cluster.settle();
@@ -134,7 +134,7 @@ class CoordinationTest {
     }
 
     @Test
-    void leader_election_works_after_the_application_exhausts_tables_locks_and_memory() {
+    void leader_election_table_stays_usable_after_the_application_exhausts_tables_locks_and_memory() {
         Cluster alone = new Cluster(1);
         Cluster.Node node = alone.nodes.get(0);
         IntStream.range(0, Limits.TABLES).forEach(i -> node.entry(RequestCodec.create("t" + i, 1L << 30)));

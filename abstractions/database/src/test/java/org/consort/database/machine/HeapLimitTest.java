@@ -62,7 +62,7 @@ class HeapLimitTest {
     }
 
     @Test
-    void the_limits_are_part_of_a_snapshot() throws IOException {
+    void state_restored_from_a_snapshot_keeps_the_heap_limit_and_the_history_limit() throws IOException {
         fill();
         RowStore restored =
                 node.machine.read(new ByteArrayInputStream(node.save())).store();

@@ -51,7 +51,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void transaction_that_outlasts_its_turn_commits_only_if_its_rows_are_unchanged() {
+    void transaction_whose_row_reservation_has_expired_commits_only_if_its_rows_are_unchanged() {
         var slow = update(run -> {
             cluster.tick(100);
             if (run <= 2) {
@@ -63,7 +63,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void conflicting_transactions_keep_their_place_in_a_queue_that_takes_several_seconds() {
+    void conflicting_transactions_are_retried_only_once_even_if_they_queue_for_several_seconds() {
         var all = IntStream.range(0, 10)
                 .mapToObj(i -> update(run -> cluster.tick(run > 10 ? 5 : 0)))
                 .toList();
@@ -101,7 +101,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void a_transaction_that_is_cancelled_while_it_runs_writes_nothing_and_unlocks() {
+    void transaction_cancelled_while_running_writes_nothing_and_releases_its_locks() {
         CompletableFuture<Boolean> started = new CompletableFuture<>();
         var running = Outcome.of(a.transact(LOCK, session -> {
             session.put("t", X, new byte[1]);
@@ -114,7 +114,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void fast_transaction_waits_for_a_slow_transaction_that_holds_the_turn() {
+    void fast_transaction_waits_for_a_slow_transaction_that_has_reserved_the_row() {
         List<CompletableFuture<Outcome<Boolean>>> fast = new ArrayList<>();
         var slow = update(run -> {
             fast.add(write(X));
@@ -128,7 +128,7 @@ class InteractiveTransactionsTest {
 
     /** Kotlin and Scala code can throw a plain {@code Throwable}. */
     @Test
-    void a_body_that_throws_a_plain_throwable_is_aborted_and_unlocks() {
+    void transaction_whose_body_throws_a_plain_throwable_is_aborted_and_releases_its_locks() {
         var failing = Outcome.of(a.transact(LOCK, session -> throwUnchecked(new Throwable("planted"))));
 
         assertEquals(
@@ -142,7 +142,7 @@ class InteractiveTransactionsTest {
     }
 
     @Test
-    void transaction_that_conflicts_with_plain_writes_yields_its_turn_to_the_next_waiter() {
+    void transaction_that_conflicts_with_plain_writes_passes_its_row_reservation_to_the_next_waiter() {
         List<CompletableFuture<Outcome<Boolean>>> waiting = new ArrayList<>();
         var losing = update(run -> {
             if (run == 2) {

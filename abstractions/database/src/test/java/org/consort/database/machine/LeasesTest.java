@@ -71,7 +71,7 @@ class LeasesTest {
     }
 
     @Test
-    void next_tick_is_scheduled_before_the_previous_tick_is_ordered() {
+    void timer_for_the_next_clock_tick_starts_before_the_previous_tick_is_ordered_in_the_log() {
         cluster.nodes.get(0).fireTimers();
 
         // Two timers are already running before this tick is ordered: one for the next tick, and one that retries this
@@ -94,7 +94,7 @@ class LeasesTest {
     }
 
     @Test
-    void put_detaches_a_row_from_its_lease_but_update_does_not() {
+    void put_detaches_a_row_from_its_lease_but_an_update_step_does_not() {
         cluster.settled(database.put(T, A, VALUE));
         run(Transaction.builder().update(T, B, Optional.of(new byte[2]), OptionalLong.empty()));
         changes.clear();
@@ -106,7 +106,7 @@ class LeasesTest {
     }
 
     @Test
-    void update_can_move_a_row_to_another_lease() {
+    void update_step_can_move_a_row_to_another_lease() {
         long longer = cluster.settled(database.grantLease(T, -5, Duration.ofSeconds(9)));
         run(Transaction.builder().update(T, A, Optional.empty(), OptionalLong.of(longer)));
 

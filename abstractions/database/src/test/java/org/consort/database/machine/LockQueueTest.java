@@ -36,7 +36,7 @@ class LockQueueTest {
 
     @ParameterizedTest
     @CsvSource({"true,true", "true,false", "false,true", "false,false"})
-    void a_long_queue_drains_in_order(boolean isRange, boolean exclusive) {
+    void long_queue_of_lock_waiters_is_granted_in_request_order(boolean isRange, boolean exclusive) {
         LockHold holder = request(first(), 0, isRange, true);
         List<LockHold> waiters = new ArrayList<>();
         for (int i = 0; i < WAITERS; i++) {
@@ -53,7 +53,7 @@ class LockQueueTest {
     }
 
     @Test
-    void a_deadlock_is_found_behind_a_long_queue() {
+    void request_that_would_deadlock_is_rejected_even_behind_a_long_queue_of_waiters() {
         LockHold x = rows(first(), 0);
         LockHold y = rows(first(), 1);
         for (int i = 0; i < WAITERS; i++) {
@@ -84,7 +84,7 @@ class LockQueueTest {
      * same tick.
      */
     @Test
-    void turn_and_lock_on_one_row_that_are_released_together_both_go_to_their_waiters() {
+    void transaction_reservation_and_lock_on_one_row_released_together_both_go_to_their_waiters() {
         List<LockHold> held = List.of(rows(turn(), 0), rows(first(), 0));
         List<LockHold> waiters = List.of(rows(turn(), 0), rows(first(), 0));
 
@@ -92,7 +92,7 @@ class LockQueueTest {
     }
 
     @Test
-    void grant_lets_another_request_of_its_owner_overtake_a_waiter_that_the_grant_blocks() {
+    void once_a_lock_is_granted_its_owners_other_request_overtakes_a_waiter_blocked_by_that_lock() {
         rows(first(), 0);
         LockHold released = rows(first(), 1);
         LockHold held = rows(first(), 9);

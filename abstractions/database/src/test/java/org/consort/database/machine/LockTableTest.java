@@ -120,7 +120,7 @@ class LockTableTest {
     }
 
     @Test
-    void fencing_token_guards_writes_to_other_rows_from_any_member() {
+    void write_to_another_row_fenced_by_a_lock_succeeds_from_any_member_only_until_the_unlock() {
         LockHandle grant = lock(a, LockRequest.exclusive("t", X));
         Key other = Key.of("other");
         Transaction fenced =
@@ -239,7 +239,7 @@ class LockTableTest {
     }
 
     @Test
-    void concurrent_lock_upgrades_deadlock() {
+    void second_of_two_shared_to_exclusive_lock_upgrades_is_rejected_as_a_deadlock() {
         LockHandle one = lock(a, LockRequest.shared("t", X));
         LockHandle two = lock(b, LockRequest.shared("t", X));
         CompletableFuture<Outcome<LockHandle>> first =
@@ -252,7 +252,7 @@ class LockTableTest {
     }
 
     @Test
-    void deadlock_involving_an_upgrade_is_detected_and_later_releases_unblock_the_waiter() {
+    void deadlock_involving_a_lock_upgrade_is_detected_and_later_unlocks_unblock_the_waiter() {
         LockHandle x = lock(a, LockRequest.shared("t", X));
         LockHandle own = lock(a, LockRequest.exclusive("t", Key.of("own")));
         LockHandle more = lock(a, LockRequest.exclusive("t", Key.of("more")).sameOwnerAs(x));
@@ -363,7 +363,7 @@ class LockTableTest {
      */
     @ParameterizedTest
     @MethodSource("seeds")
-    void every_waiting_request_is_blocked_by_some_other_request(long seed) {
+    void under_random_lock_requests_no_request_waits_unless_another_request_blocks_it(long seed) {
         SeededRandom random = new SeededRandom(seed);
         List<CompletableFuture<Outcome<LockHandle>>> asked = new ArrayList<>();
         for (int step = 0; step < 1_500; step++) {
@@ -422,7 +422,7 @@ class LockTableTest {
 
     @Test
     @Tag("full")
-    void releases_and_cancellations_stay_fast_with_thousands_of_waiters() {
+    void unlocks_and_cancellations_stay_fast_with_thousands_of_waiters() {
         LockTable locks = new LockTable();
         Table table = new Table("t", 1, 1);
         List<LockHold> all = new ArrayList<>();

@@ -76,7 +76,7 @@ class OutageTest {
     }
 
     @Test
-    void successive_outages_add_up_and_updating_a_row_does_not_reset_its_age() {
+    void successive_outages_add_up_towards_the_expiry_of_a_row_even_if_the_row_is_modified() {
         advanceClocks(50, 50, 50);
         put("new", LIFE);
         cluster.tick(1);
@@ -90,7 +90,7 @@ class OutageTest {
     }
 
     @Test
-    void a_row_ages_although_it_is_updated_before_the_outage_is_reported() {
+    void outage_counts_towards_the_expiry_of_a_row_that_is_modified_before_the_outage_is_reported() {
         put("updated", LIFE);
         advanceClocks(99, 99, 99);
         cluster.settled(cluster.at(0)

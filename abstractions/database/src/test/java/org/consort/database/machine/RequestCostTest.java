@@ -44,7 +44,7 @@ class RequestCostTest {
     }
 
     @Test
-    void a_check_of_a_small_range_does_not_read_the_whole_history() {
+    void if_unchanged_check_of_a_small_range_does_not_read_the_whole_history() {
         long since = fillHistory("rows");
         Transaction.Builder checks = Transaction.builder();
         for (int i = 0; i < 1000; i++) {

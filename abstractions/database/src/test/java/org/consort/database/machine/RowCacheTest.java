@@ -14,7 +14,7 @@ class RowCacheTest {
     private final Table table = new Table("t", 1, Long.MAX_VALUE);
 
     @Test
-    void finds_the_right_row_among_more_rows_than_it_has_slots() {
+    void cache_returns_the_right_row_even_if_there_are_more_rows_than_cache_slots() {
         List<RowVersions> rows = createRows(200_000);
 
         for (int round = 0; round < 2; round++) {
@@ -23,7 +23,7 @@ class RowCacheTest {
     }
 
     @Test
-    void keeps_nearly_all_rows_while_it_has_room() {
+    void nearly_all_lookups_are_cache_hits_while_the_rows_fit_in_the_cache() {
         List<RowVersions> rows = createRows(25_000);
         rows.forEach(row -> assertSame(row, cache.find(table, row.key)));
 

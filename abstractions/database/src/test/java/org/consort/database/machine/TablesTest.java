@@ -224,7 +224,7 @@ class TablesTest {
     }
 
     @Test
-    void adding_to_a_number_keeps_its_time_to_live() {
+    void adding_to_a_numeric_row_keeps_the_time_to_live_of_the_row() {
         cluster.settled(a.submit(Transaction.builder()
                 .put("t", Key.of("n"), new byte[8], Duration.ofMillis(500))
                 .add("t", Key.of("n"), 1, 0)
@@ -584,7 +584,7 @@ class TablesTest {
     }
 
     @Test
-    void one_lock_can_be_looked_up_until_it_is_released() {
+    void lock_info_describes_a_lock_while_it_is_held_and_is_empty_after_the_unlock() {
         LockHandle handle = cluster.settled(a.lock(LockRequest.exclusive("t", Key.of("k"))));
         assertEquals(cluster.settled(b.locks()).stream().findFirst(), cluster.settled(b.lockInfo(handle.lock())));
 

@@ -55,7 +55,7 @@ class UnusedTablesTest {
     }
 
     @Test
-    void a_table_with_a_row_a_lease_a_lock_a_turn_a_permit_or_a_quota_is_in_use() {
+    void drop_if_unused_rejects_a_table_with_a_row_lease_lock_reservation_permit_or_quota() {
         List<String> tables = List.of("row", "lease", "lock", "turn", "permit", "quota");
         tables.forEach(table -> cluster.settled(database.create(table)));
         cluster.settled(database.put("row", KEY, new byte[1]));
@@ -73,7 +73,7 @@ class UnusedTablesTest {
     }
 
     @Test
-    void watches_have_no_gap_when_an_unused_table_is_dropped_even_at_a_later_joiner() {
+    void watches_miss_no_event_of_a_table_dropped_as_unused_even_at_a_member_that_joins_later() {
         long first = cluster.settled(database.create("t"));
         List<String> live = watch(database, first);
         cluster.settled(database.put("t", KEY, new byte[1]));

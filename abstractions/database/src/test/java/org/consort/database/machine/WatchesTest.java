@@ -190,7 +190,7 @@ class WatchesTest {
     }
 
     @Test
-    void watch_can_start_before_the_compacted_revision_if_it_misses_no_write() {
+    void watch_from_before_the_compacted_revision_reports_no_gap_if_it_misses_no_write() {
         long dropped = put("a");
         index += 5;
         long kept = put("a");
@@ -294,7 +294,7 @@ class WatchesTest {
     }
 
     @Test
-    void other_callbacks_run_while_a_watch_catches_up() {
+    void watch_that_catches_up_on_many_old_events_does_not_starve_other_callbacks() {
         IntStream.range(0, 2_000).forEach(i -> put("k"));
         Checked late = new Checked(Watch.from(1, "t", KeyRange.all())).open();
         List<Integer> calls = new ArrayList<>();

@@ -82,7 +82,7 @@ class WriteHistoryTest {
     }
 
     @Test
-    void dropped_tables_count_against_the_size_of_the_history() {
+    void records_of_dropped_tables_are_evicted_when_the_history_reaches_its_size_limit() {
         RowStore store = new RowStore(0, 0, 0);
         store.history().limit(10 * Limits.TABLE_HEAP_BYTES);
 

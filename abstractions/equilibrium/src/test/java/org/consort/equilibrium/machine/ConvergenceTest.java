@@ -41,7 +41,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void model_update_keeps_a_proposal_made_after_its_snapshot_and_repeats_no_earlier_proposal() {
+    void bundle_replacement_keeps_a_proposal_made_after_its_snapshot_and_repeats_no_earlier_one() {
         Cluster cluster = new Cluster(2);
         ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
         Cluster.Node old = cluster.nodes.get(0);
@@ -68,7 +68,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void midpoint_settles_between_the_smallest_and_the_largest_proposal() {
+    void midpoint_agreement_settles_between_the_smallest_and_the_largest_proposal() {
         Cluster cluster = new Cluster(5);
         List<Agreement<Double>> all = open(cluster, "x", new Midpoint(0.001));
         for (int i = 0; i < 5; i++) {
@@ -81,7 +81,7 @@ class ConvergenceTest {
     }
 
     @Test
-    void average_counts_each_proposing_member_once() {
+    void average_agreement_settles_on_the_mean_of_only_those_members_that_proposed() {
         Cluster cluster = new Cluster(5);
         List<Agreement<Double>> all = open(cluster, "x", new Average(0.001));
         for (int i = 0; i < 4; i++) {

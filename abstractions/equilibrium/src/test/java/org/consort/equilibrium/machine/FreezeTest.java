@@ -152,7 +152,7 @@ class FreezeTest {
     }
 
     @Test
-    void a_function_that_never_converges_does_not_block_proposals_forever() {
+    void freeze_with_a_non_converging_function_is_rejected_and_later_proposals_take_effect() {
         CustomKind kind = new CustomKind("stay", 0.1);
         cluster.nodes.forEach(node -> node.api().register("stay", (own, others) -> own));
         open(kind).propose(1.0);

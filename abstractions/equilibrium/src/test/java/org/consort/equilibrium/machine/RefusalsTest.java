@@ -46,7 +46,7 @@ class RefusalsTest {
     }
 
     @Test
-    void a_map_is_copied_and_checked_when_it_is_proposed() {
+    void proposed_map_is_defensively_copied_and_a_null_map_or_value_is_rejected() {
         Agreement<Map<String, Long>> seen = equilibrium.agreement("seen", new MaxMap());
         cluster.settled(seen.open());
         Map<String, Long> mine = new HashMap<>(Map.of("x", 1L));
@@ -142,7 +142,7 @@ class RefusalsTest {
     }
 
     @Test
-    void malformed_messages_are_counted_and_do_not_crash_the_member() {
+    void malformed_messages_are_counted_in_the_statistics_and_do_not_crash_the_member() {
         cluster.settled(load.open());
         load.propose(1.0);
         cluster.settle();

@@ -130,7 +130,7 @@ class AccessTest {
     }
 
     @Test
-    void atomic_operation_sees_and_releases_the_earlier_writes_of_its_session() {
+    void atomic_operation_sees_and_publishes_the_earlier_buffered_writes_of_its_session() {
         here.setInt(0, 40);
         here.setInt(64, 1);
         assertEquals(40, done(here.getAndAdd(NumberType.INT, 0, 2)));
@@ -252,7 +252,7 @@ class AccessTest {
     }
 
     @Test
-    void read_bounded_by_entry_count_contacts_the_group_again_after_that_many_entries() {
+    void read_with_max_behind_contacts_the_group_again_once_more_entries_than_that_were_applied() {
         StalenessBound two = StalenessBound.maxBehind(2);
         assertFalse(Outcome.of(there.get(NumberType.LONG, 0, two)).isDone());
         cluster.settle();

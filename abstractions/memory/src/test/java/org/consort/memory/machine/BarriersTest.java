@@ -23,7 +23,7 @@ class BarriersTest {
     private final Cluster cluster = new Cluster(3);
 
     @Test
-    void last_arrival_releases_all_parties_at_the_same_log_index() {
+    void last_arrival_lets_all_parties_pass_the_barrier_at_the_same_log_index() {
         List<CompletableFuture<Outcome<BarrierResult>>> waiting = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             waiting.forEach(each -> assertFalse(each.isDone()));
@@ -60,7 +60,7 @@ class BarriersTest {
     }
 
     @Test
-    void arrival_is_withdrawn_after_a_bundle_update_even_if_the_group_is_busy_at_first() {
+    void arrival_is_withdrawn_after_the_bundle_is_replaced_even_if_the_group_is_busy_at_first() {
         Cluster.Node node = cluster.nodes.get(0);
         cluster.at(0).awaitBarrier("b", 2);
         cluster.settle();
@@ -78,7 +78,7 @@ class BarriersTest {
     }
 
     @Test
-    void cancelled_or_timed_out_arrival_is_not_counted() {
+    void cancelled_or_timed_out_arrival_does_not_count_towards_opening_the_barrier() {
         CompletableFuture<Outcome<BarrierResult>> cancelled =
                 Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
@@ -101,7 +101,7 @@ class BarriersTest {
     }
 
     @Test
-    void party_that_cancels_and_immediately_arrives_again_is_counted_once() {
+    void party_that_cancels_and_immediately_arrives_again_counts_as_one_arrival() {
         var applied = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         var onItsWay = new CompletableFuture<CompletableFuture<Outcome<BarrierResult>>>();
@@ -120,7 +120,7 @@ class BarriersTest {
     }
 
     @Test
-    void session_that_cancels_and_immediately_arrives_again_is_counted_once() {
+    void session_that_cancels_and_immediately_arrives_again_counts_as_one_arrival() {
         cluster.settled(cluster.at(0).create("r", 8));
         Session session = Session.on(cluster.at(0));
         session.region("r").setLong(0, 1);
@@ -135,7 +135,7 @@ class BarriersTest {
     }
 
     @Test
-    void party_that_completes_its_own_future_is_no_longer_counted() {
+    void party_that_completes_its_own_future_no_longer_counts_towards_opening_the_barrier() {
         var first = Outcome.of(cluster.at(0).awaitBarrier("b", 2));
         cluster.settle();
         first.complete(new Outcome.Unknown<>("as by completeOnTimeout"));
@@ -148,7 +148,7 @@ class BarriersTest {
     }
 
     @Test
-    void party_that_completes_its_own_future_asynchronously_is_no_longer_counted() {
+    void party_that_completes_its_own_future_asynchronously_no_longer_counts_as_arrived() {
         var direct = cluster.at(0).awaitBarrier("b", 3);
         var ofSession = Session.on(cluster.at(0)).awaitBarrier("b", 3);
         cluster.settle();
@@ -164,7 +164,7 @@ class BarriersTest {
     }
 
     @Test
-    void arrival_of_a_member_that_leaves_the_view_is_not_counted() {
+    void arrival_of_a_member_that_leaves_the_view_does_not_count_towards_opening_the_barrier() {
         CompletableFuture<Outcome<BarrierResult>> gone =
                 Outcome.of(cluster.at(2).awaitBarrier("b", 2));
         cluster.settle();
@@ -203,7 +203,7 @@ class BarriersTest {
     }
 
     @Test
-    void number_of_waiting_arrivals_is_limited() {
+    void arrival_is_rejected_while_the_maximum_number_of_arrivals_is_waiting() {
         for (int i = 0; i < Limits.ARRIVALS; i++) {
             cluster.at(0).awaitBarrier("b" + i / 4000, 4001);
         }
@@ -217,7 +217,7 @@ class BarriersTest {
     }
 
     @Test
-    void a_session_refuses_an_invalid_barrier_and_releases_nothing() {
+    void session_rejects_an_invalid_barrier_name_or_party_count_and_publishes_no_writes() {
         cluster.settled(cluster.at(0).create("unreleased", 8));
         Session session = Session.on(cluster.at(0));
         session.region("unreleased").setLong(0, 1);

@@ -101,7 +101,7 @@ class FrozenChunksTest {
     }
 
     @Test
-    void snapshots_share_one_memory_limit_and_release_their_memory_when_closed() throws IOException {
+    void snapshots_share_one_memory_limit_and_free_their_memory_when_closed() throws IOException {
         FrozenChunks first = frozen(3L * CHUNK, one);
         FrozenChunks second = frozen(3L * CHUNK, one);
         write(one, 0, 1);

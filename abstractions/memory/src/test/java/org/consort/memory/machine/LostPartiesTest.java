@@ -31,7 +31,7 @@ class LostPartiesTest {
     private final Map<Memory, Session> sessions = new HashMap<>();
 
     @Test
-    void crash_between_barrier_rounds_rejects_each_party_once_and_a_replacement_can_take_over() {
+    void crash_between_barrier_rounds_fails_one_call_per_survivor_and_a_replacement_can_take_over() {
         assertPassed(arrive(0, 1, 2));
         var early = arrive(0);
         cluster.crash(2);
@@ -108,7 +108,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void after_a_party_is_lost_every_call_without_a_session_is_rejected() {
+    void after_a_party_crashes_every_sessionless_barrier_call_is_rejected_until_all_parties_arrive() {
         assertPassed(arrive(0, 0, 2));
 
         cluster.crash(2);
@@ -120,7 +120,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void party_passes_if_a_replacement_arrives_before_the_party_is_withdrawn() {
+    void waiting_parties_pass_if_a_crashed_party_is_replaced_before_their_arrivals_are_withdrawn() {
         assertPassed(arrive(0, 1, 2));
         var waiting = arrive(0, 1);
         cluster.nodes.subList(0, 2).forEach(node -> node.holds = true);
@@ -131,7 +131,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void loss_of_a_party_is_still_detected_after_a_bundle_update() {
+    void crash_of_a_barrier_party_is_still_detected_after_the_model_bundle_is_replaced() {
         var shared = new ConcurrentHashMap<String, Object>();
         cluster.nodes.get(0).model.attach(shared);
         assertPassed(arrive(0, 1, 2));
@@ -142,7 +142,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void barrier_evicted_from_the_known_parties_cache_is_treated_as_new() {
+    void crash_at_a_barrier_evicted_from_the_parties_cache_rejects_waiters_only_after_the_grace_period() {
         assertPassed(arrive(0, 1, 2));
         for (int i = 0; i < KnownParties.MAX_BARRIERS; i++) {
             cluster.at(0).awaitBarrier("other" + i, 1);
@@ -175,7 +175,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void node_forgets_the_parties_of_a_barrier_that_was_passed_without_it() {
+    void node_that_skipped_a_barrier_round_is_rejected_after_a_party_of_that_round_crashes() {
         assertPassed(arrive(0, 1, 2));
         assertPassed(arrive(1, 2, 3));
 
@@ -197,7 +197,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void the_survivors_continue_with_fewer_parties() {
+    void survivors_of_a_crash_can_pass_a_new_barrier_with_a_smaller_party_count() {
         assertPassed(arrive(0, 1, 2));
         cluster.crash(2);
         assertRejectedAfterGrace(arrive(0, 1));
@@ -222,7 +222,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void rejection_is_reported_again_if_the_first_call_was_cancelled_concurrently() {
+    void crashed_party_is_reported_to_the_next_call_if_the_previous_call_was_cancelled_concurrently() {
         assertPassed(arrive(0, 1, 2));
         var first = Outcome.of(cluster.at(0).awaitBarrier("b", 3));
         var second = arrive(0).get(0);

@@ -168,7 +168,7 @@ class ReleasesTest {
     }
 
     @Test
-    void an_acquire_waits_for_the_sessions_own_release() {
+    void get_acquire_waits_until_the_pending_set_release_of_its_session_has_completed() {
         CompletableFuture<Outcome<Long>> release = Outcome.of(here.setRelease(NumberType.LONG, 0, 1L));
         CompletableFuture<Outcome<Long>> acquire = Outcome.of(here.getAcquire(NumberType.LONG, 8));
         assertFalse(acquire.isDone());
@@ -178,7 +178,7 @@ class ReleasesTest {
     }
 
     @Test
-    void reads_in_all_modes_see_what_the_session_has_written() {
+    void volatile_and_acquire_reads_see_the_unpublished_writes_of_their_own_session() {
         here.setShort(2, (short) 7);
         assertEquals(7 << 16, cluster.settled(here.getVolatile(NumberType.INT, 0)));
         assertEquals(7 << 16, cluster.settled(here.getAcquire(NumberType.INT, 0)));
@@ -207,7 +207,7 @@ class ReleasesTest {
     }
 
     @Test
-    void session_reads_and_releases_are_not_executed_while_the_bundle_is_being_replaced() {
+    void session_reads_and_writes_fail_as_not_executed_while_the_bundle_is_being_replaced() {
         UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
         api.detach(cluster.nodes.get(0).model.detach());
         Session held = Session.on(api.get());
@@ -221,7 +221,7 @@ class ReleasesTest {
     }
 
     @Test
-    void session_keeps_its_unreleased_writes_across_a_bundle_update() {
+    void session_keeps_its_unpublished_writes_when_the_model_bundle_is_replaced() {
         UpdatableApi<Memory> api = new UpdatableApi<>(Memory.class, cluster.at(0));
         Session held = Session.on(api.get());
         Region region = held.region("r");

@@ -193,7 +193,7 @@ class WatchesTest {
     }
 
     @Test
-    void watch_reports_a_drop_and_continues_with_a_new_region_of_the_same_name() {
+    void watch_reports_that_its_region_was_dropped_and_continues_with_a_new_region_of_that_name() {
         cluster.at(0).watch(RegionWatch.of("r"), new RecordingListener());
         cluster.settled(cluster.at(1).drop("r"));
         cluster.settled(cluster.at(1).create("r", 8));

@@ -58,7 +58,8 @@ class ComponentsTest {
     }
 
     @Test
-    void new_version_restricted_to_common_components_writes_the_same_bytes_as_the_old() throws IOException {
+    void newer_record_limited_to_the_shared_components_encodes_to_the_same_bytes_as_the_older_record()
+            throws IOException {
         First.Part first =
                 new First.Part(1, List.of(new First.Part(2, List.of(), Map.of("a", new First.Cash(3)))), Map.of());
 
@@ -67,14 +68,14 @@ class ComponentsTest {
 
     @Test
     @SuppressWarnings("NullAway") // A missing String component is read as null.
-    void new_version_restricted_to_common_components_reads_new_components_as_empty() throws IOException {
+    void reading_limited_to_the_shared_record_components_leaves_the_newer_components_null() throws IOException {
         ByteBuffer written = bytes(nested(new Second.Cash(3, "new"), "new"), Components.ALL);
 
         assertEquals(nested(new Second.Cash(3, null), null), encoding.read(written, Second.Part.class, common));
     }
 
     @Test
-    void new_version_restricted_to_common_components_rejects_a_new_subtype() throws IOException {
+    void reading_limited_to_the_shared_record_components_rejects_a_newly_added_subtype() throws IOException {
         ByteBuffer written = bytes(nested(new Second.Card(3), "new"), Components.ALL);
 
         assertThrows(IllegalArgumentException.class, () -> encoding.read(written, Second.Part.class, common));

@@ -121,7 +121,7 @@ class PlainEncodingTest {
     record Bag(Set<String> set, Map<String, String> map) {}
 
     @Test
-    void equal_values_have_equal_bytes() throws IOException {
+    void equal_sets_and_maps_encode_to_the_same_bytes_regardless_of_insertion_order() throws IOException {
         Set<String> one = new LinkedHashSet<>(List.of("a", "b", "c"));
         Set<String> two = new LinkedHashSet<>(List.of("c", "a", "b"));
         Map<String, String> first = new LinkedHashMap<>(Map.of("k", "v"));
@@ -177,7 +177,7 @@ class PlainEncodingTest {
     }
 
     @Test
-    void a_value_is_not_read_as_another_type_of_the_same_size() throws IOException {
+    void encoded_long_array_is_rejected_when_read_as_a_double_array() throws IOException {
         ByteBuffer in = ByteBuffer.wrap(bytes(new long[] {7}, long[].class));
 
         assertTrue(assertThrows(IllegalArgumentException.class, () -> encoding.read(in, double[].class))

@@ -95,7 +95,7 @@ class SealedInterfacesTest {
     }
 
     @Test
-    void an_evolving_interface_may_be_renamed_and_its_subtypes_may_change() throws IOException {
+    void evolving_encoding_reads_a_renamed_interface_but_rejects_removed_or_incompatible_subtypes() throws IOException {
         assertEquals(
                 new V2.Card("42", Optional.empty()),
                 convert(EVOLVING, new V1.Card("42"), V1.Payment.class, V2.Method.class));

@@ -23,7 +23,7 @@ class DifferingFieldsTest extends InventoryFixture {
     }
 
     @Test
-    void a_reconfigured_replica_warns_before_the_first_call_and_after_the_other_replica_has_stopped() {
+    void replica_with_differing_fields_warns_before_any_call_and_even_after_the_other_replica_stops() {
         Registration old = start(0, new Warehouse(100));
         Registration changed = start(1, reconfigured());
         assertWarns(1);
@@ -38,7 +38,7 @@ class DifferingFieldsTest extends InventoryFixture {
     }
 
     @Test
-    void a_reconfigured_replica_warns_if_it_replays_calls_after_a_crash() {
+    void replica_with_differing_fields_warns_if_it_replays_calls_after_a_crash() {
         startAll();
         cluster.settled(proxy(0).reserveSilently(10));
         cluster.restart();
@@ -49,7 +49,7 @@ class DifferingFieldsTest extends InventoryFixture {
     }
 
     @Test
-    void new_configuration_after_a_graceful_stop_raises_no_condition() {
+    void replica_with_differing_fields_raises_no_condition_if_the_old_replica_stopped_gracefully() {
         Registration old = start(0, new Warehouse(100));
         cluster.settled(proxy(0).reserveSilently(10));
         old.close();
@@ -93,7 +93,7 @@ class DifferingFieldsTest extends InventoryFixture {
     }
 
     @Test
-    void the_fields_of_a_named_release_are_not_compared() {
+    void replicas_with_the_same_release_name_raise_no_condition_even_if_their_fields_differ() {
         release = Optional.of("1.0");
 
         start(0, new Warehouse(100));

@@ -67,7 +67,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void different_release_does_not_replay_a_void_call_after_a_crash() {
+    void different_release_refuses_to_replay_after_a_crash_even_if_the_only_call_returned_void() {
         startAll();
         reserveSilently(10);
         cluster.restart();
@@ -102,7 +102,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void an_operator_can_accept_a_replay_by_another_release() {
+    void operator_can_allow_a_different_release_to_replay_the_logged_calls() {
         startAll();
         reserve(1, 3);
         cluster.restart();
@@ -116,7 +116,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void the_original_release_can_still_replay_after_an_accepted_release_gave_other_results() {
+    void original_release_recovers_the_service_after_a_replay_allowed_for_another_release_diverged() {
         startAll();
         reserve(1, 10);
         cluster.restart();
@@ -297,7 +297,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void a_standby_replica_reports_that_the_new_release_hangs_while_it_loads() {
+    void standby_replica_raises_a_condition_when_the_new_release_hangs_while_loading_the_state() {
         start(0, new Warehouse(100));
         register(1, stricter);
         stepUntil(() -> cluster.at(0).list().get(NAME).detail().contains("stands by"));
@@ -308,7 +308,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void model_update_at_a_standby_replica_causes_no_handover() {
+    void replacing_the_model_bundle_at_a_standby_replica_does_not_change_the_serving_release() {
         Warehouse first = new Warehouse(100);
         start(0, first);
         start(1, stricter);
@@ -388,7 +388,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void model_update_waits_for_the_checkpoint_of_an_object_that_was_just_closed() {
+    void replacement_of_the_model_bundle_waits_for_the_checkpoint_of_a_just_closed_object() {
         Registration first = start(0, new Warehouse(100));
         reserveSilently(10);
 
@@ -400,7 +400,7 @@ class HandoverTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5})
-    void an_object_that_is_closed_during_an_update_of_the_model_leaves_no_call_to_replay(int stepsPerCall) {
+    void object_closed_while_the_model_bundle_is_being_replaced_leaves_no_call_to_replay(int stepsPerCall) {
         start(0, new Warehouse(100));
         reserveSilently(10);
         ServicesStateMachine updated = cluster.nodes.get(0).machine;
@@ -424,7 +424,7 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void object_does_not_inherit_the_serving_role_of_another_release_after_a_model_update() {
+    void object_does_not_inherit_the_serving_role_of_another_release_after_a_bundle_replacement() {
         start(0, new Warehouse(100));
         start(1, new Warehouse(100));
         Cluster.Node old = cluster.nodes.get(2);

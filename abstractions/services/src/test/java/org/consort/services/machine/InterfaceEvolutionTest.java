@@ -102,7 +102,7 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void both_releases_answer_callers_of_both_releases_without_a_mismatch() {
+    void callers_with_the_old_or_the_new_interface_get_their_results_without_a_replica_mismatch() {
         start(1, Shop.class, new SecondRelease());
 
         assertEquals(
@@ -114,7 +114,7 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void a_new_component_of_an_argument_is_empty_until_all_replicas_have_it() {
+    void new_record_component_of_an_argument_arrives_empty_until_all_replicas_have_it() {
         start(1, Shop.class, new SecondRelease());
 
         Receipt during = cluster.settled(proxy(Shop.class).place(WITH_NOTE));

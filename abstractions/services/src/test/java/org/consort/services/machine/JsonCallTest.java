@@ -129,7 +129,7 @@ class JsonCallTest {
     }
 
     @Test
-    void values_are_converted_by_their_declared_types() {
+    void json_arguments_and_results_are_converted_to_and_from_the_declared_java_types() {
         replicateShop();
         Map<String, Object> order = new HashMap<>(Map.of(
                 "count", number("2"),
@@ -185,7 +185,7 @@ class JsonCallTest {
     }
 
     @Test
-    void a_java_caller_can_use_promises_and_dtos() throws Exception {
+    void java_proxy_passes_dtos_and_returns_results_and_failures_as_osgi_promises() throws Exception {
         replicateShop();
         Address address = new Address();
         address.version = new Version(1, 2, 3);
@@ -219,7 +219,7 @@ class JsonCallTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void a_call_can_be_repeated_if_its_member_crashes_before_the_result(String algorithm) {
+    void call_repeated_at_another_member_after_the_callers_crash_is_executed_only_once(String algorithm) {
         replicateNotes(algorithm);
         start(0, "only", "add", "x");
         cluster.orderNext();

@@ -288,7 +288,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void an_object_that_is_replaced_as_soon_as_it_serves_gets_no_more_calls() {
+    void object_replaced_just_as_its_registration_completes_gets_no_calls() {
         Cluster cluster = new Cluster(1);
         PlainNotesService first = new PlainNotesService();
         Registration registration =
@@ -308,7 +308,7 @@ class ObjectLifecycleTest {
     }
 
     @Test
-    void all_members_see_the_properties_of_objects() {
+    void all_members_see_the_properties_of_registered_service_objects() {
         Cluster cluster = new Cluster(2);
         Map<String, Object> properties = Map.of(
                 "region",
@@ -401,7 +401,7 @@ class ObjectLifecycleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void service_keeps_working_after_the_services_bundle_is_replaced(String algorithm) {
+    void service_still_answers_calls_after_the_bundle_of_the_services_model_is_replaced(String algorithm) {
         Cluster cluster = new Cluster(2);
         PlainNotesService.Growing first = new PlainNotesService.Growing();
         PlainNotesService.Growing second = new PlainNotesService.Growing();

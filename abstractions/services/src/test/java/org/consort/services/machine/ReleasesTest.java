@@ -31,7 +31,7 @@ class ReleasesTest extends InventoryFixture {
     private final Warehouse stricter = new Warehouse(5);
 
     @Test
-    void rolling_update_does_not_re_execute_any_call() {
+    void rolling_upgrade_to_a_new_release_does_not_re_execute_any_call() {
         startAll();
         reserve(10, 10);
 
@@ -133,7 +133,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void next_release_starts_after_the_voters_were_stopped_one_by_one_under_load() {
+    void next_release_has_the_effects_of_all_calls_after_the_voters_were_stopped_one_by_one() {
         orderAfterTheMajorityHasLeft();
 
         cluster.restart();
@@ -157,7 +157,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void calls_are_rejected_until_both_leaving_voters_are_gone_even_if_the_second_leaves_first() {
+    void calls_stay_rejected_while_one_voter_prepares_to_leave_and_a_second_has_already_left() {
         cluster.voters =
                 cluster.nodes.stream().map(node -> VoterId.of(node.member)).toList();
         startAll();
@@ -182,7 +182,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void a_checkpoint_is_refused_without_a_serving_replica() {
+    void checkpoint_request_is_rejected_if_no_replica_is_serving() {
         start(0, new Warehouse(100)).close();
 
         assertInstanceOf(
@@ -236,7 +236,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void an_operator_can_accept_a_replay_with_other_results() {
+    void operator_can_accept_a_replay_whose_results_differ_from_the_recorded_results() {
         release = Optional.of("unchanged");
         crashAfterOneOrder();
         start(0, stricter);
@@ -297,7 +297,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void a_refused_object_makes_its_node_unready() {
+    void object_rejected_for_using_a_different_algorithm_raises_model_failed_at_its_node() {
         start(0, new Warehouse(100));
         algorithm = ServiceSpec.HOT_STANDBY;
 
@@ -307,7 +307,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void after_a_rollback_the_object_loads_a_fresh_checkpoint_from_a_serving_replica() {
+    void object_rolled_back_from_a_newer_state_format_loads_a_fresh_checkpoint_from_a_serving_replica() {
         release = Optional.of("unchanged");
         start(0, new Warehouse(100));
         Registration newFormat = start(1, new Warehouse(100) {

@@ -23,7 +23,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2})
-    void replica_that_throws_an_error_is_failed_until_it_has_reloaded_the_state(int victim) {
+    void replica_that_throws_a_java_error_counts_as_failed_until_it_has_reloaded_the_state(int victim) {
         List<Warehouse> objects = startAll();
         objects.get(victim).fatalQuantity = 7;
 
@@ -38,7 +38,7 @@ class ReplicaFailuresTest extends InventoryFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
-    void call_that_throws_an_error_at_every_replica_has_no_effect_and_the_service_recovers(String with) {
+    void call_that_throws_a_java_error_at_every_replica_changes_no_state_and_the_service_recovers(String with) {
         algorithm = with;
         startAll().forEach(object -> object.fatalQuantity = 7);
         reserve(1, 10);
@@ -225,7 +225,7 @@ class ReplicaFailuresTest extends InventoryFixture {
     }
 
     @Test
-    void calls_stop_waiting_for_the_local_object_when_another_replica_serves() {
+    void call_waiting_for_a_still_loading_local_object_is_answered_once_another_replica_serves() {
         start(1, new Warehouse(100)).close();
         cluster.settle();
         cluster.at(0).replicate(Inventory.class, NAME, new Warehouse(100)).active();

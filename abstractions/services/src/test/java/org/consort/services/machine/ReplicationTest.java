@@ -93,7 +93,8 @@ class ReplicationTest {
 
     @ParameterizedTest
     @CsvSource({"active, 0", "active, 1", "hot-standby, 0", "hot-standby, 1"})
-    void calls_are_answered_although_the_object_of_their_member_is_withdrawn(String algorithm, int member) {
+    void pending_calls_are_answered_by_another_replica_when_the_callers_local_object_is_unregistered(
+            String algorithm, int member) {
         Cluster cluster = new Cluster(2);
         List<Registration> registrations = registerAtAll(cluster, algorithm);
         CompletableFuture<Integer> first = add(cluster, member, "a");
@@ -107,7 +108,7 @@ class ReplicationTest {
     }
 
     @Test
-    void withdrawing_the_local_object_makes_a_call_unknown_if_other_replicas_no_longer_keep_its_result() {
+    void unregistering_the_local_object_makes_a_call_outcome_unknown_if_others_evicted_its_result() {
         Cluster cluster = new Cluster(2);
         List<Registration> registrations = registerAtAll(cluster, "active");
         CompletableFuture<Integer> oldest = add(cluster, 0, "oldest");
@@ -133,7 +134,7 @@ class ReplicationTest {
     }
 
     @Test
-    void under_hot_standby_only_the_primary_executes() {
+    void with_hot_standby_only_the_primary_executes_calls() {
         Cluster cluster = cluster("hot-standby", 3, 3);
         cluster.settled(add(cluster, 1, "a"));
         assertEquals(List.of(1, 0, 0), objects.stream().map(o -> o.executed).toList());

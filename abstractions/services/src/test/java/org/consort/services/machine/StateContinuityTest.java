@@ -49,7 +49,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void an_object_executes_each_call_once_across_a_recovery() {
+    void object_executes_each_call_only_once_even_if_the_group_recovers_from_its_log() {
         replicate(0, NotesService.class, notes);
         JsonCall first = new JsonCall("s", "add", List.of("a"), "id");
         Object result = cluster.settled(((ServiceInvoker) cluster.at(0)).invoke(first));
@@ -84,7 +84,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void model_update_waits_for_the_running_call_and_repeats_no_call() {
+    void replacement_of_the_model_bundle_waits_for_the_running_call_and_repeats_no_call() {
         PlainNotesService slow = new PlainNotesService() {
             @Override
             public int add(String text) {
@@ -109,7 +109,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void exported_service_withdrawn_during_a_model_update_executes_only_the_calls_that_it_missed() {
+    void service_exported_again_after_the_model_bundle_was_replaced_executes_only_missed_calls() {
         Registration exported = export(7);
         replicate(1, NotesService.class, new PlainNotesService());
         add("before");
@@ -142,7 +142,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void primary_reuses_its_pending_result_after_a_model_update_instead_of_executing_again() {
+    void primary_reuses_its_pending_result_instead_of_re_executing_after_the_model_bundle_is_replaced() {
         cluster.at(0).replicate(NotesService.class, "s", notes).hotStandby();
         cluster.settle();
         Cluster.Node primary = cluster.nodes.get(0);
@@ -164,7 +164,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void different_object_registered_after_a_model_update_loads_the_state() {
+    void different_object_registered_after_the_model_bundle_is_replaced_loads_the_state() {
         replicate(0, NotesService.class, notes);
         add("kept");
 
@@ -174,7 +174,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void evicted_results_cause_no_mismatch_after_a_recovery() {
+    void evicted_call_results_cause_no_mismatch_between_replicas_after_a_recovery_from_the_log() {
         replicate(0, NotesService.class, notes);
         replicate(1, NotesService.class, new PlainNotesService());
         add("x".repeat(60_000));
@@ -272,7 +272,7 @@ class StateContinuityTest {
     }
 
     @Test
-    void a_method_can_be_retired_or_changed_after_a_checkpoint() {
+    void service_method_can_be_removed_or_change_its_parameter_types_after_a_checkpoint() {
         Registration first = replicate(0, Cents.class);
         cluster.settled(cluster.at(0).proxy(Cents.class, "s").book(List.of(1L)));
         first.close();

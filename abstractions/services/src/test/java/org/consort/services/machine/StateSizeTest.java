@@ -74,7 +74,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void chunks_that_the_group_refuses_are_sent_again() {
+    void checkpoint_chunks_that_the_group_rejects_are_sent_again() {
         start(0, withPiecesOf(MIB));
         reserve(1, 3);
         Cluster.Node writer = cluster.nodes.get(0);
@@ -198,7 +198,7 @@ class StateSizeTest extends InventoryFixture {
     }
 
     @Test
-    void hot_standby_undoes_a_call_whose_change_is_too_large_and_keeps_serving() {
+    void hot_standby_undoes_a_call_whose_state_change_is_too_large_and_keeps_serving() {
         algorithm = ServiceSpec.HOT_STANDBY;
         start(0, withPiecesOf(MIB));
         start(1, withPiecesOf(MIB));

@@ -25,7 +25,7 @@ class ExportedServiceTest {
     }
 
     @Test
-    void service_name_defaults_to_the_interface_name_or_the_error_names_the_property_to_set() {
+    void service_name_defaults_to_the_interface_name_and_must_be_set_if_that_name_is_too_long() {
         assertEquals(
                 "org.consort.services.osgi.ExportedServiceTest.Shop",
                 export(Shop.class, new Shop() {}).name());

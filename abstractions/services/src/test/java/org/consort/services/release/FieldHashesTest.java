@@ -85,12 +85,12 @@ class FieldHashesTest {
     }
 
     @Test
-    void the_order_of_a_set_does_not_matter() {
+    void equal_sets_have_equal_hashes_regardless_of_iteration_order() {
         assertEquals(hashes(new LinkedHashSet<>(List.of("a", "b"))), hashes(new LinkedHashSet<>(List.of("b", "a"))));
     }
 
     @Test
-    void the_name_of_a_proxy_class_does_not_matter() {
+    void dynamic_proxies_of_different_classes_have_equal_hashes() {
         assertEquals(hashes(proxyOf(Europe.class)), hashes(proxyOf(America.class)));
     }
 
@@ -115,7 +115,7 @@ class FieldHashesTest {
     }
 
     @Test
-    void elements_of_a_collection_class_from_outside_the_jdk_are_not_read() {
+    void hashing_does_not_read_the_elements_of_a_collection_class_from_outside_the_jdk() {
         List<Object> remote = new AbstractList<>() {
             @Override
             public Object get(int index) {

@@ -71,7 +71,7 @@ class ReleaseFingerprintTest {
     }
 
     @Test
-    void changing_a_class_that_may_be_injected_changes_the_fingerprint_in_a_folder_and_in_a_jar() throws Exception {
+    void fingerprint_is_equal_for_folder_and_jar_and_changes_with_a_class_that_may_be_injected() throws Exception {
         String members = "public Shop(int n) {}";
         String inFolder = fingerprint(members, 10, 0);
         isJar = true;

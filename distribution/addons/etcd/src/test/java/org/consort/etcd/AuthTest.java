@@ -100,7 +100,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void backup_requires_root_and_is_refused_if_the_group_has_other_tables() {
+    void backup_requires_the_root_user_and_is_refused_if_the_group_has_non_etcd_tables() {
         assertFails(EtcdError.PERMISSION_DENIED, () -> backup(b));
         assertTrue(backup(a).startsWith("Consort backup"));
 
@@ -112,7 +112,7 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void backup_by_root_contains_no_history_or_locks_of_other_tables() {
+    void backup_by_the_root_user_contains_no_history_or_locks_of_other_tables() {
         a.put("k", "own value");
         for (String table : List.of("emptied", "dropped")) {
             database().create(table).join();
@@ -274,7 +274,7 @@ class AuthTest extends ThreeServers {
 
     /** The attacker logs in as a user without roles, because such a user may keep a stream open indefinitely. */
     @Test
-    void idle_calls_without_permissions_cannot_block_a_login() throws IOException {
+    void idle_streams_of_a_user_without_permissions_cannot_block_the_login_of_another_user() throws IOException {
         auth("UserAdd", UserAddRequest.newBuilder().setName("idle").setPassword("secret"));
         EtcdServer server = start(consort.group("a"), Map.of());
         try (TestClient hostile = new TestClient(server).with("token", logIn(a, "idle", "secret"));
@@ -350,7 +350,7 @@ class AuthTest extends ThreeServers {
      * arrives.
      */
     @Test
-    void a_stream_without_permissions_cannot_pile_up_large_requests() {
+    void stream_awaiting_its_permission_check_is_rejected_when_it_sends_a_second_large_request() {
         PutRequest.Builder large = putOf("k", "x".repeat(AdmittedCall.ANONYMOUS_REQUEST_BYTES));
         consort.pause("a");
         consort.pause("b");
@@ -416,7 +416,8 @@ class AuthTest extends ThreeServers {
     }
 
     @Test
-    void a_watch_ends_when_its_token_is_removed_from_the_file(@TempDir Path folder) throws IOException {
+    void watch_is_cancelled_when_its_token_is_removed_from_the_credentials_file(@TempDir Path folder)
+            throws IOException {
         Path file = Files.createFile(
                 folder.resolve("tokens"),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));

@@ -31,7 +31,7 @@ class BootstrapTest {
                     .with("bootstrap", "always"));
 
     @Test
-    void new_store_delays_clients_until_its_static_members_have_joined() throws Exception {
+    void newly_bootstrapped_server_delays_client_requests_until_its_static_members_have_joined() throws Exception {
         try (EtcdServer server = EtcdServer.start(consort.group("a"), Map.of("port", "0"));
                 Socket grpc = new Socket(InetAddress.getLoopbackAddress(), server.port())) {
             grpc.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));

@@ -22,7 +22,7 @@ class BufferLimitTest {
     }
 
     @Test
-    void a_client_that_holds_most_of_the_memory_is_closed_despite_its_permissions() {
+    void client_that_holds_most_of_the_buffer_memory_is_disconnected_even_if_it_is_authorized() {
         assertEquals(List.of(false, true, true), openAfterCounting(60, 25, 25));
     }
 

@@ -56,7 +56,7 @@ class DrainTest extends ThreeServers {
     }
 
     @Test
-    void a_node_closes_its_port_before_it_leaves() {
+    void stopping_a_node_closes_its_etcd_port_and_ends_open_watches_with_server_stopped() {
         var watch = watch();
         consort.stop("a");
 
@@ -74,7 +74,7 @@ class DrainTest extends ThreeServers {
 
     @Test
     @Tag("full")
-    void unfinished_write_fails_with_timeout_on_close_even_if_it_requires_a_leader() {
+    void unfinished_write_fails_with_timeout_when_the_server_closes_even_if_it_requires_a_leader() {
         a.with("hasleader", "true");
         var watch = watch();
         consort.pause("a");

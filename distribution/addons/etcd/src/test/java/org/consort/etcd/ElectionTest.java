@@ -101,7 +101,7 @@ class ElectionTest extends ThreeServers {
     }
 
     @Test
-    void an_observer_sees_each_value_of_each_leader() {
+    void election_observer_sees_the_leaders_initial_and_proclaimed_values_and_then_the_next_leader() {
         LeaderKey first = campaign(a, "one").next().getLeader();
         TestClient.Exchange<LeaderResponse> observer = b.open(
                         "v3electionpb.Election/Observe", LeaderResponse.getDefaultInstance())

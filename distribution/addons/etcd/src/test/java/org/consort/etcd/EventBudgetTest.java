@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class EventBudgetTest {
 
     @Test
-    void huge_revision_over_the_budget_waits_until_the_previous_one_is_sent() {
+    void revision_larger_than_the_event_budget_waits_until_the_previous_large_revision_is_sent() {
         EventBudget budget = new EventBudget(1000);
         List<String> woken = new ArrayList<>();
         assertTrue(budget.beginSending(5000, () -> woken.add("first")));

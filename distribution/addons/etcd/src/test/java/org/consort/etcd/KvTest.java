@@ -178,7 +178,7 @@ class KvTest extends ThreeServers {
     }
 
     @Test
-    void a_group_without_a_durable_log_gets_a_warning() {
+    void configuration_warning_recommends_durable_storage_if_the_group_has_no_durable_log() {
         assertTrue(EtcdServer.configurationWarning(consort.group("a")).contains("quorum.storage = durable"));
     }
 

@@ -36,7 +36,7 @@ class OperationsTest extends ThreeServers {
     private HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void only_metrics_need_a_token_and_only_readiness_needs_other_nodes() throws Exception {
+    void metrics_endpoint_needs_a_token_and_readyz_but_not_livez_fails_when_the_node_is_cut_off() throws Exception {
         a.put("k", "v");
         assertTrue(get(servers.get(0), "/metrics", "").body().contains("\netcd_debugging_mvcc_keys_total 1\n"));
         Path tokens = writePrivate(folder.resolve("tokens"), "prometheus:read = " + TOKEN);

@@ -177,7 +177,7 @@ class PortTest extends ThreeServers {
     }
 
     @Test
-    void the_operations_of_a_transaction_count_towards_the_memory_limit() throws IOException {
+    void transaction_whose_many_operations_exceed_the_request_memory_limit_is_rejected() throws IOException {
         TxnRequest.Builder inner = TxnRequest.newBuilder()
                 .addAllCompare(Collections.nCopies(
                         40_000,

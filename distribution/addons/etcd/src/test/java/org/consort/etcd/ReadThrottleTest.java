@@ -21,14 +21,14 @@ class ReadThrottleTest {
     private final List<String> events = new ArrayList<>();
 
     @Test
-    void input_is_not_delayed_while_little_memory_is_waiting_to_be_freed() {
+    void network_input_is_not_delayed_while_little_memory_is_waiting_to_be_freed() {
         read(1, channel -> later(channel, () -> events.add("task")));
 
         assertEquals(List.of("0", "1", "2", "task", "task", "task"), events);
     }
 
     @Test
-    void input_is_delayed_until_queued_tasks_run_if_they_will_free_much_memory() {
+    void network_input_is_delayed_until_queued_tasks_run_if_they_will_free_much_memory() {
         read(ReadThrottle.UNFREED_LIMIT_BYTES, channel -> later(channel, () -> events.add("task")));
 
         assertEquals(List.of("0", "task", "1", "task", "2", "task"), events);

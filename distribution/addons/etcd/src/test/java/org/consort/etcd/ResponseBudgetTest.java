@@ -49,14 +49,14 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void admitted_response_waits_again_if_it_has_outgrown_its_reservation() {
+    void admitted_response_waits_again_if_it_has_outgrown_its_memory_reservation() {
         request(one, 50);
 
         assertFalse(budget.holdOrWait(request(other, 50), 51, () -> {}));
     }
 
     @Test
-    void a_slow_reader_is_closed_only_when_its_memory_is_needed() {
+    void slow_reader_is_disconnected_only_when_its_response_memory_is_needed() {
         request(one, 100)
                 .send(new Response<>(
                         RangeResponse.getDefaultInstance(),
@@ -72,7 +72,7 @@ class ResponseBudgetTest {
     }
 
     @Test
-    void reader_of_a_huge_response_is_disconnected_once_writes_may_have_replaced_its_rows() {
+    void reader_of_a_huge_response_is_disconnected_after_the_write_history_has_been_replaced_twice() {
         request(one, 401);
         request(other, 25);
         // The history holds ten revisions, so it counts as replaced when its oldest revision is 1, 12 and 23.

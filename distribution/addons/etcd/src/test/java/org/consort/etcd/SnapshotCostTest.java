@@ -15,7 +15,7 @@ class SnapshotCostTest {
             .settings(settings -> EtcdServer.durable(settings).with("storage.log.bytes", "4096"));
 
     @Test
-    void small_updates_do_not_trigger_repeated_snapshots_of_a_large_state() {
+    void small_writes_do_not_trigger_repeated_snapshots_of_a_large_state() {
         Group group = consort.group("a");
         Database database = group.get(Database.class);
         database.create("t").join();

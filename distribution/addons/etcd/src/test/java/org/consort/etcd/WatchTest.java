@@ -140,7 +140,7 @@ class WatchTest extends ThreeServers {
     }
 
     @Test
-    void a_watch_continues_while_the_protocol_changes_and_a_member_dies() {
+    void watch_misses_no_event_across_a_protocol_change_and_the_crash_of_another_member() {
         create(watchOf("k"));
         long before = a.put("k", "1");
         consort.group("a").admin().changeStack(ProtocolStack.of("ring")).join();

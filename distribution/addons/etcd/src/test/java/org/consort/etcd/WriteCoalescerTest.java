@@ -51,7 +51,7 @@ class WriteCoalescerTest {
     }
 
     @Test
-    void small_writes_make_the_channel_unwritable_before_a_flush() {
+    void unflushed_small_writes_above_the_high_water_mark_make_the_channel_unwritable() {
         for (int i = 0; i < channel.config().getWriteBufferHighWaterMark() + WriteCoalescer.BUFFER_BYTES; i += 4) {
             write("four");
         }

@@ -77,7 +77,7 @@ class ConsortLockProviderTest {
     }
 
     @Test
-    void after_an_unknown_outcome_lock_succeeds_only_if_the_write_granted_the_lock() {
+    void lock_call_whose_reply_is_lost_succeeds_if_it_acquired_the_lock_and_throws_otherwise() {
         Group deaf = faulty(steps -> {
             Outcome.of(database.submit(steps)).join();
             return CompletableFuture.failedFuture(new OutcomeUnknownException("lost"));

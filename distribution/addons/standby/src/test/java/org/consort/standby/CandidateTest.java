@@ -95,7 +95,7 @@ class CandidateTest {
     }
 
     @Test
-    void move_lets_the_old_daemon_exit_before_the_new_one_starts() throws Exception {
+    void moving_a_service_to_another_node_lets_the_old_daemon_exit_before_the_new_one_starts() throws Exception {
         released("");
         start(
                 "a",
@@ -176,7 +176,7 @@ class CandidateTest {
     }
 
     @Test
-    void lost_network_link_is_tolerated_until_the_check_timeout() throws Exception {
+    void health_check_reports_a_lost_network_link_only_after_the_check_timeout() throws Exception {
         HealthCheck patient =
                 new HealthCheck(StandbySettings.of(Fixture.line("web", "--check-timeout=1h", "true")), Map.of());
         HealthCheck strict =
@@ -226,7 +226,7 @@ class CandidateTest {
     }
 
     @Test
-    void a_daemon_whose_check_fails_is_killed_even_if_it_ignores_sigterm() throws Exception {
+    void a_daemon_whose_health_check_fails_is_killed_even_if_it_ignores_sigterm() throws Exception {
         released("");
         start("a", "trap '' TERM; sleep 600", "--check=false", "--start-timeout=1ms", "--stop-timeout=100ms");
 
@@ -234,7 +234,7 @@ class CandidateTest {
     }
 
     @Test
-    void no_daemon_starts_until_a_fence_has_succeeded() throws Exception {
+    void no_daemon_starts_until_a_fence_command_against_the_previous_holder_has_succeeded() throws Exception {
         released("old");
         start("a", "touch a", "--fence=sleep 600", "--start-timeout=1ms");
         awaitListed("a=the fence timed out");
@@ -281,7 +281,7 @@ class CandidateTest {
     }
 
     @Test
-    void the_guard_kills_all_processes_of_the_daemon_at_the_deadline() throws Exception {
+    void guard_process_kills_all_processes_of_the_daemon_at_the_lease_deadline() throws Exception {
         Guard guard = guard();
         ProcessHandle child = startDaemon(guard);
 

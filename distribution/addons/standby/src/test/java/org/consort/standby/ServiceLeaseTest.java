@@ -134,7 +134,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void the_deadline_is_two_seconds_before_the_takeover_even_if_the_reply_is_slow() throws IOException {
+    void holders_deadline_is_two_seconds_before_a_takeover_even_if_its_renewal_reply_is_slow() throws IOException {
         beforeReply(1, () -> {
             b.observe();
             nowMillis += 3000;
@@ -192,7 +192,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_claim_with_an_unknown_outcome_is_released() throws IOException {
+    void lease_is_released_if_the_reply_to_its_claim_was_lost_so_that_others_need_not_wait() throws IOException {
         release(a);
         loseReply(2);
         assertThrows(IOException.class, b::tryAcquire);
@@ -202,7 +202,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void silent_holder_remains_unfenced_until_a_successor_has_activated_the_lease() throws IOException {
+    void successors_are_told_to_fence_a_silent_holder_until_one_of_them_has_activated_the_lease() throws IOException {
         ServiceLease c = candidate("c", "6s");
         acquire(b);
         release(b);
@@ -216,7 +216,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void after_an_outage_of_the_group_the_holder_gets_time_to_release() throws IOException {
+    void candidate_does_not_take_over_the_lease_immediately_after_an_outage_of_the_group() throws IOException {
         b.observe();
         nowMillis += 30_000;
 
@@ -236,7 +236,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void holder_with_a_longer_lease_stops_before_the_takeover_even_if_its_row_is_lost() throws IOException {
+    void holder_with_a_longer_lease_stops_before_the_takeover_even_if_its_lease_row_is_deleted() throws IOException {
         release(a);
         ServiceLease c = candidate("c", "15s");
         millisUntilStart(c);
@@ -256,7 +256,8 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void released_lease_restored_from_a_backup_still_requires_the_maximum_wait() throws IOException {
+    void new_holder_waits_the_maximum_lease_time_even_if_a_restored_backup_shows_the_lease_as_free()
+            throws IOException {
         release(a);
         String backup = database().read(TABLE, ROW).join().orElseThrow().text();
         assertEquals(0, millisUntilStart(a));
@@ -268,7 +269,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void group_with_the_last_survivor_policy_is_rejected() {
+    void acquiring_a_lease_is_rejected_in_a_group_with_the_last_survivor_policy() {
         policy = "last-survivor";
         bootstrapAgain();
 
@@ -276,7 +277,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void move_reserves_the_lease_for_its_target_for_only_one_lease_duration() throws IOException {
+    void move_command_reserves_the_lease_for_the_target_node_for_only_one_lease_duration() throws IOException {
         candidate("c", "15s").observe();
         FutureTask<String> move = new FutureTask<>(() -> Fixture.run(node, "standby move web --to c"));
         Daemons.start(move, "move");
@@ -292,7 +293,7 @@ class ServiceLeaseTest {
     }
 
     @Test
-    void a_move_without_a_ready_candidate_changes_nothing() throws IOException {
+    void move_command_fails_and_the_holder_keeps_the_lease_if_no_candidate_is_ready() throws IOException {
         b.report(State.FAILED, "broken");
         b.observe();
 

@@ -34,7 +34,7 @@ class StandbyExtensionTest {
     }
 
     @Test
-    void a_standby_service_is_down_unless_its_holder_runs_it() {
+    void inventory_and_gauges_show_a_service_as_down_unless_its_lease_holder_reports_it_as_active() {
         assertEquals("[]", items());
         Database database = CONSORT.group("a").get(Database.class);
         database.create("objects.standby").join();

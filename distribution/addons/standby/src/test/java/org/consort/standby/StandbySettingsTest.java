@@ -40,7 +40,7 @@ class StandbySettingsTest {
     }
 
     @Test
-    void the_backoff_doubles_up_to_a_minute() {
+    void daemon_restart_backoff_doubles_up_to_a_minute() {
         assertEquals(
                 List.of(0L, 2000L, 4000L, 8000L, 16_000L, 32_000L, 60_000L, 60_000L),
                 Stream.iterate(0L, Candidate::nextBackoffMillis).limit(8).toList());

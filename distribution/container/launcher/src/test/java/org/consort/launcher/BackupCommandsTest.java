@@ -91,7 +91,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void revisions_keep_rising_after_restore_with_last_survivor_policy() {
+    void database_revisions_keep_rising_after_a_backup_is_restored_with_the_last_survivor_policy() {
         put("lost");
         long lost = put("lost too");
         stack = settings -> settings.with("policy", "last-survivor");
@@ -100,7 +100,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void revisions_and_tokens_keep_rising_whichever_backup_is_restored() throws IOException {
+    void database_revisions_and_fencing_tokens_keep_rising_whichever_backup_is_restored() throws IOException {
         long token = lock();
         long revision = put("later");
         Path second = backup("second");
@@ -118,7 +118,8 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_restore_is_refused_if_the_clock_is_behind_the_last_forced_timeline() throws IOException {
+    void restored_node_fails_to_start_its_group_if_its_clock_is_behind_the_backups_forced_timeline()
+            throws IOException {
         clockAheadMillis = 3_600_000;
         group.admin().changeStack(group.stack(), Force.EVEN_IF_ORDERING).join();
         run(0, "restore", backup("forced"), "--to", log("new"));
@@ -218,7 +219,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void export_until_an_index_recovers_from_an_entry_that_crashes_a_model() {
+    void data_is_restorable_from_a_log_export_that_ends_before_an_entry_that_crashes_a_model() {
         String large = "x".repeat(600_000);
         long last = put(large) - ExtendedDatabase.of(database).tokenBase();
         group.get(Runnable.class).run();
@@ -296,7 +297,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void a_running_node_recreates_its_deleted_owner_file() throws IOException {
+    void running_node_recreates_the_owner_file_of_its_log_after_the_file_is_deleted() throws IOException {
         Path owner = log("old").resolve("owner");
         String content = Files.readString(owner);
 

@@ -48,7 +48,7 @@ class ConsortMetaTypeTest {
     }
 
     @Test
-    void choices_include_the_installed_modules_and_the_configured_values() {
+    void form_choices_include_the_installed_modules_and_the_currently_configured_values() {
         ConsortMetaType forms = forms(Map.of("protocol", "gone", "security", "unknown"), "sequencer", "quorum");
 
         assertArrayEquals(

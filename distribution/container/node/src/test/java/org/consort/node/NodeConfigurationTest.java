@@ -21,7 +21,7 @@ class NodeConfigurationTest {
     }
 
     @Test
-    void data_directory_is_rejected_if_missing_inside_a_cache_or_unknown_to_the_tools() {
+    void data_directory_is_rejected_if_unset_or_in_a_framework_cache_or_not_in_container_properties() {
         assertRefused("no data directory", "", Map.of());
         assertRefused("is cleaned", "felix-cache/consort", Map.of());
         assertRefused("is cleaned", "/cache/consort", Map.of("org.osgi.framework.storage", "/cache"));

@@ -63,7 +63,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_edit_changes_only_the_edited_keys_of_the_running_stack() {
+    void configuration_edit_changes_only_the_edited_settings_of_the_running_stack() {
         runs = MOVED;
         assertEquals(Optional.empty(), reconcile("heartbeat.ms=100"));
 
@@ -86,7 +86,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_update_whose_stack_is_not_applied_is_reported_with_the_remedy() {
+    void configuration_update_whose_stack_is_not_applied_is_reported_with_the_command_to_apply_it() {
         runs = MOVED;
         reconcile();
         assertFalse(edits.notice(1).orElseThrow().contains("not applied"), "nobody has updated it");
@@ -103,7 +103,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_update_that_is_applied_is_not_reported() {
+    void configuration_update_whose_stack_the_group_accepts_causes_no_warning() {
         assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         accept();
         reconcile("protocol=quorum");
@@ -140,7 +140,7 @@ class StackEditsTest {
     }
 
     @Test
-    void a_node_restarts_with_the_recorded_stack_until_its_file_matches_that_stack() {
+    void node_restarts_with_the_groups_last_stack_while_its_configuration_file_names_another_stack() {
         runs = MOVED;
         reconcile();
         assertEquals(MOVED, GroupConfiguration.stack(GroupConfiguration.atStart(file(), data)));
@@ -168,7 +168,7 @@ class StackEditsTest {
     }
 
     @Test
-    void an_edit_that_is_reverted_during_its_vote_is_also_reverted_in_the_group() {
+    void stack_edit_that_is_reverted_while_the_group_votes_on_it_is_also_reverted_in_the_group() {
         assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
         assertThrows(PostponedException.class, this::reconcile);
         accept();
@@ -180,7 +180,7 @@ class StackEditsTest {
     }
 
     @Test
-    void a_refused_edit_is_reported_until_it_is_undone() {
+    void stack_edit_that_the_group_refuses_four_times_is_reported_until_the_edit_is_undone() {
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThrows(PostponedException.class, () -> reconcile("protocol=quorum"));
             vote.completeExceptionally(new NotExecutedException(Outcome.Reason.REFUSED, "c lacks it"));
@@ -196,7 +196,7 @@ class StackEditsTest {
     }
 
     @Test
-    void changes_of_the_stack_the_seeds_or_form_defaults_need_no_rejoin() {
+    void editing_the_stack_or_the_seeds_or_writing_out_default_values_needs_no_rejoin() {
         List<String> protocols = List.of("quorum", "ring");
         Map<String, String> same =
                 GroupConfiguration.withStack(file("policy=majority", "seeds=b:2", "workers="), MOVED);

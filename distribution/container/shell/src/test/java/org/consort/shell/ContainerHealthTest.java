@@ -57,8 +57,8 @@ class ContainerHealthTest {
 
     @ParameterizedTest
     @CsvSource({"false, 100", "true, 10"})
-    void only_a_lasting_problem_ends_the_wait_early_even_if_checks_are_slow(boolean lasting, long seconds)
-            throws InterruptedException {
+    void wait_for_a_healthy_node_ends_early_on_a_permanent_problem_and_otherwise_at_its_timeout(
+            boolean lasting, long seconds) throws InterruptedException {
         AtomicLong now = new AtomicLong();
         Supplier<List<Problems.Problem>> slowCheck = () -> {
             now.addAndGet(Duration.ofSeconds(5).toNanos());

@@ -59,7 +59,7 @@ class ShellSocketTest {
     }
 
     @Test
-    void only_a_line_with_a_single_command_is_repeated_after_a_confirmation() throws Exception {
+    void confirming_a_prompt_reruns_the_line_with_the_force_option_only_if_it_is_a_single_command() throws Exception {
         try (ServerSocketChannel server = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));
                 SocketChannel client = SocketChannel.open(server.getLocalAddress())) {
             DataOutputStream out = new DataOutputStream(new ChannelOutput(client));

@@ -45,7 +45,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void a_removal_from_an_earlier_term_has_no_effect() {
+    void command_to_remove_a_member_is_ignored_if_it_is_from_an_earlier_raft_term() {
         assertEquals(Optional.empty(), commit(0, 2, new Command.Remove(TERM - 1, 1)));
         commit(0, 3, new Command.Remove(TERM, 1));
 
@@ -64,7 +64,7 @@ class DeliveryCursorTest {
     }
 
     @Test
-    void a_joiner_delivers_only_entries_after_its_view_with_or_without_a_snapshot() {
+    void joiner_delivers_only_entries_after_the_view_that_admits_it_with_or_without_a_snapshot() {
         LogEntry snapshot = snapshot();
         commit(1, 2, block());
         commit(0, 2, new Command.Join(7, member(0, "c")));

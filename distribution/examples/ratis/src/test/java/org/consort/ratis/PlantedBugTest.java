@@ -26,7 +26,7 @@ class PlantedBugTest {
     private Path folder;
 
     @Test
-    void contract_detects_delivery_before_commit() throws Exception {
+    void protocol_contract_tests_detect_a_planted_bug_that_delivers_before_the_commit() throws Exception {
         String found = violation(
                 "RatisProtocol",
                 "server.commits().drain();",
@@ -36,7 +36,7 @@ class PlantedBugTest {
     }
 
     @Test
-    void contract_detects_a_missing_duplicate_filter() throws Exception {
+    void protocol_contract_tests_detect_a_planted_bug_that_omits_the_duplicate_filter() throws Exception {
         String lookup = "Session origin = sessions.get(command.origin());";
         String found = violation(
                 "OrderingState",

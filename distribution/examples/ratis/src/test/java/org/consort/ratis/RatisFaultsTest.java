@@ -65,7 +65,7 @@ class RatisFaultsTest {
     }
 
     @Test
-    void a_follower_can_salvage_an_entry_that_only_the_leader_has_delivered() {
+    void entries_salvaged_from_a_follower_include_one_that_only_the_leader_has_delivered() {
         // Use a long timeout, so that the follower's only reply does not arrive too late.
         settings = Map.of("election.timeout.ms", "1500");
         ProtocolSim sim = start(2, 0, 600_000);

@@ -45,7 +45,7 @@ class RatisGroupTest {
     }
 
     @Test
-    void a_counter_survives_a_killed_leader_a_join_after_compaction_a_leave_and_the_switch_back() {
+    void counter_keeps_its_value_through_a_leader_kill_a_late_join_a_leave_and_a_switch_from_ratis() {
         consort.group("a").admin().changeStack(RATIS).join();
         DistributedCounter counter = DistributedCounter.of(consort.group("b"), "count");
         for (int i = 1; i <= 50; i++) {
@@ -68,7 +68,7 @@ class RatisGroupTest {
     }
 
     @Test
-    void every_model_works_on_ratis() {
+    void operations_of_every_model_return_correct_results_after_a_switch_to_ratis() {
         Group a = consort.group("a");
         Group b = consort.group("b");
         a.admin().changeStack(RATIS).join();

@@ -103,7 +103,7 @@ class RefusalTest {
 
     @Test
     @Tag("full")
-    void forced_switch_with_an_unwritable_directory_is_undone_and_keeps_a_large_state() throws Exception {
+    void member_forced_to_ratis_with_an_unwritable_directory_rejoins_and_keeps_its_large_state() throws Exception {
         Files.createFile(folder.resolve("b"));
         Group b = node("b", ratis).join(GROUP, new DatabaseFactory());
         b.joined().join();

@@ -59,7 +59,7 @@ class ExtensionsTest {
     }
 
     @Test
-    void command_with_custom_steps_is_not_listed_to_remote_clients() throws IOException {
+    void command_with_its_own_client_side_code_is_not_listed_to_remote_clients() throws IOException {
         Offer extension = offer("one", "greet", "/v1/greeting");
         extension.commands().get(0).before(arguments -> {});
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 class ClientConnectionTest {
 
     @Test
-    void kernel_table_shows_whether_a_client_is_connected_and_runs_as_this_user() throws IOException {
+    void os_socket_table_shows_whether_a_client_is_connected_and_runs_as_this_user() throws IOException {
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             ClientConnection connection;
             try (Socket client = new Socket(server.getInetAddress(), server.getLocalPort())) {

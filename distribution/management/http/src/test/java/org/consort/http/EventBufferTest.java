@@ -129,7 +129,7 @@ class EventBufferTest {
     }
 
     @Test
-    void events_missed_outside_the_group_are_reported_as_missing() throws Exception {
+    void reader_is_told_of_a_gap_if_the_node_missed_events_while_it_was_outside_the_group() throws Exception {
         completeFrom(0);
         deliver(5, "five");
         long reader = events.end() + 1;

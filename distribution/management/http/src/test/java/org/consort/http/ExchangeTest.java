@@ -69,7 +69,7 @@ class ExchangeTest {
     }
 
     @Test
-    void incomplete_requests_block_only_large_requests_and_only_until_they_end() {
+    void unfinished_requests_that_use_up_the_body_memory_block_only_large_requests_until_they_end() {
         Exchange slow = begin("POST");
         assertTrue(slow.hold(BodyMemory.FREE_BYTES));
         assertTrue(slow.hold(all.requestMemory.availablePermits()));

@@ -32,7 +32,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void all_watchers_share_the_same_sample() throws Exception {
+    void all_watchers_get_the_same_sample_of_the_group_status() throws Exception {
         GroupPulse pulse = new GroupPulse(group);
 
         GroupPulse.Sample first = pulse.next(0).orElseThrow();
@@ -82,7 +82,7 @@ class GroupPulseTest {
     }
 
     @Test
-    void the_history_is_bounded() {
+    void event_history_keeps_only_the_latest_500_events() {
         for (int i = 0; i < 1000; i++) {
             history.onSuspicion(B, i % 2 == 0, "silent");
         }

@@ -34,7 +34,7 @@ class LockingConnectionFactoryTest {
     private final List<AtomicInteger> releases = new CopyOnWriteArrayList<>();
 
     @Test
-    void the_buffer_of_an_invalid_request_is_released_once() throws Exception {
+    void pooled_buffer_of_an_invalid_http_request_is_released_only_once() throws Exception {
         assertEquals(1, mostReleases(new LockingConnectionFactory(new HttpConfiguration())));
     }
 

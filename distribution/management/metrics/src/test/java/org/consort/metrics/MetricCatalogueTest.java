@@ -59,7 +59,7 @@ class MetricCatalogueTest {
     }
 
     @Test
-    void each_condition_has_a_series_that_follows_the_status() {
+    void condition_metric_is_1_only_while_the_group_status_has_that_condition() {
         assertEquals(0, value("consort_group_condition", "condition=\"unavailable\""));
 
         single.group.leave().join();
@@ -92,7 +92,7 @@ class MetricCatalogueTest {
     }
 
     @Test
-    void a_delivery_is_counted_and_timed() throws Exception {
+    void delivered_messages_are_counted_and_their_latency_is_recorded() throws Exception {
         for (int i = 0; i < 3; i++) {
             Outcome<Receipt> outcome = Outcome.of(
                             single.group.submit(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8))))

@@ -73,7 +73,8 @@ class ProbeTest {
                 "NOT_VOTING, false, the vote of this node in group 'orders' does not count",
                 "MODEL_DEGRADED, true, group 'orders' is ACTIVE with a warning"
             })
-    void each_kind_of_condition_fails_the_expected_probes(Group.Condition.Kind kind, boolean isReady, String fault) {
+    void status_conditions_fail_the_health_and_readiness_probes_but_a_degraded_model_stays_ready(
+            Group.Condition.Kind kind, boolean isReady, String fault) {
         Group.Status status =
                 single.group.status().withState(Group.State.ACTIVE, List.of(new Group.Condition(kind, "planted")));
         InvocationHandler withCondition = (self, method, arguments) ->

@@ -76,7 +76,7 @@ class InventoryTest {
     }
 
     @Test
-    void a_withdrawn_replica_is_no_longer_listed() throws Exception {
+    void closed_service_replica_is_no_longer_listed() throws Exception {
         Services b = consort.group("b").get(Services.class);
         Services c = consort.group("c").get(Services.class);
         b.replicate(Runnable.class, "ping", new Stateless()).active();

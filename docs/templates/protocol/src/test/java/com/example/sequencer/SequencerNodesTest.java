@@ -18,7 +18,7 @@ class SequencerNodesTest {
     private static final int SEEDS = Seeds.scaled(15);
 
     @Test
-    void protocol_settings_change_safely_under_random_faults() {
+    void group_keeps_its_guarantees_while_sequencer_settings_change_under_random_faults() {
         ClusterSim.Plan plan = new ClusterSim.Plan(new SequencerFactory(), List.of(), Map.of());
         for (long seed = 1; seed <= SEEDS; seed++) {
             ClusterSim.run(plan, schedule(seed)).orThrow("mvn test -Dtest=SequencerNodesTest");

@@ -13,7 +13,7 @@ import org.springframework.test.context.ActiveProfiles;
 class PricesTest {
 
     @Test
-    void stores_a_price(@Autowired Prices prices) {
+    void price_that_was_set_can_be_read_back(@Autowired Prices prices) {
         prices.set("tea", 250);
         assertEquals(Map.of("tea", 250L), prices.all());
     }

@@ -19,7 +19,7 @@ class CrashReporterTest {
     private Path data;
 
     @Test
-    void the_last_member_continues_without_a_data_directory() throws Exception {
+    void last_member_continues_after_the_others_are_killed_even_if_no_node_has_a_data_directory() throws Exception {
         try (MultiHostGroup group = new MultiHostGroup(3, name -> List.of())) {
             group.resize(3);
 

@@ -163,7 +163,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void requests_complete_when_there_is_no_incarnation_or_the_incarnation_ends() {
+    protected void request_futures_never_stay_pending_outside_an_incarnation_or_after_it_ends() {
         TestedModel model = new TestedModel(factory(), settings());
         register(model.api(), effect -> {});
         Optional<CompletableFuture<?>> before = ask(model.api());
@@ -260,7 +260,7 @@ public abstract class AbstractionContract {
     }
 
     @Test
-    protected void machine_accepts_views_of_any_size() {
+    protected void state_machine_accepts_views_of_one_to_seven_members_without_throwing() {
         TestedModel model = modelWithEntries(11, 10);
         for (int i = 1; i <= 7; i++) {
             model.machine().viewChanged(TestedModel.view(1 + i, 100 + i, i));

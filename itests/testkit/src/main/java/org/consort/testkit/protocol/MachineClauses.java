@@ -145,7 +145,7 @@ abstract class MachineClauses extends ProtocolSuite {
      * blocks over to the next epoch.
      */
     @Test
-    protected void blocks_after_the_end_of_the_epoch_are_handed_over_instead_of_delivered() {
+    protected void blocks_after_the_end_of_the_epoch_are_returned_by_stop_instead_of_being_delivered() {
         LoneMachine lone =
                 new LoneMachine(factory(), 1, List.of(Delivery.ATOMIC, Delivery.BEST_EFFORT, Delivery.ATOMIC), 1);
         lone.runUntilDelivered(1);
@@ -163,7 +163,7 @@ abstract class MachineClauses extends ProtocolSuite {
      * block at its origin.
      */
     @Test
-    protected void best_effort_block_is_delivered_at_its_origin_before_it_can_be_handed_over() {
+    protected void best_effort_block_is_delivered_at_its_sender_even_if_the_protocol_stops_immediately() {
         LoneMachine lone = new LoneMachine(factory(), 2);
         lone.submit(50, Delivery.BEST_EFFORT);
         lone.machine().stop().forEach(block -> block.slab().release());
@@ -172,7 +172,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void handed_over_best_effort_block_is_not_delivered_again_at_its_origin() {
+    protected void best_effort_block_from_the_previous_epoch_is_not_delivered_again_at_its_sender() {
         LoneMachine lone = new LoneMachine(factory(), 1, List.of(Delivery.BEST_EFFORT, Delivery.ATOMIC));
         lone.runUntilDelivered(1);
         lone.run(500);
@@ -235,7 +235,7 @@ abstract class MachineClauses extends ProtocolSuite {
     }
 
     @Test
-    protected void statistics_are_not_empty() {
+    protected void protocol_instance_reports_at_least_one_statistic() {
         LoneMachine lone = new LoneMachine(factory(), 1);
         Statistics statistics = lone.machine().statistics();
         assertFalse(statistics.names().isEmpty());

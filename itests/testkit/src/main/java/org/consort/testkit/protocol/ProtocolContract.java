@@ -81,13 +81,13 @@ public abstract class ProtocolContract extends MembershipClauses {
     }
 
     @Test
-    protected void view_change_after_a_crash_tolerates_another_crash_at_any_send() {
+    protected void view_change_after_a_crash_stays_correct_if_another_member_crashes_while_sending_any_frame() {
         passSample(crashPoints(busy(21, 4), new Fault.Crash("a", true, -1)).singles());
         passSample(crashPoints(busy(22, 4), new Fault.Crash("c", true, -1)).singles());
     }
 
     @Test
-    protected void view_change_after_a_suspicion_tolerates_a_crash_at_any_send() {
+    protected void view_change_after_a_suspicion_stays_correct_if_a_member_crashes_while_sending_any_frame() {
         passSample(crashPoints(busy(23, 4), new Fault.FalseSuspicion("b", "a", 400))
                 .singles());
         passSample(
@@ -95,13 +95,13 @@ public abstract class ProtocolContract extends MembershipClauses {
     }
 
     @Test
-    protected void join_and_leave_tolerate_a_crash_at_any_send() {
+    protected void join_and_leave_stay_correct_if_a_member_crashes_while_sending_any_frame() {
         passSample(crashPoints(busy(25, 3), new Fault.Join("d")).singles());
         passSample(crashPoints(busy(26, 4), new Fault.Leave("a")).singles());
     }
 
     @Test
-    protected void view_change_tolerates_two_crashes_at_any_sends() {
+    protected void view_change_stays_correct_if_two_members_crash_while_sending_any_frames() {
         passSample(crashPoints(busy(27, 5), new Fault.Crash("a", true, -1)).pairs(200));
         passSample(crashPoints(busy(28, 4), new Fault.FalseSuspicion("b", "a", 300))
                 .pairs(100));

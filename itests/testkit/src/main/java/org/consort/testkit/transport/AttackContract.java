@@ -127,7 +127,7 @@ public abstract class AttackContract {
     }
 
     @Test
-    void padding_is_accepted_once_before_a_request() throws Exception {
+    void one_padding_message_before_a_handshake_request_is_accepted_but_two_close_the_connection() throws Exception {
         for (int mtu : new int[] {100, 9001}) {
             byte[] once = new ByteWriter().putRaw(padding(mtu)).putRaw(hello()).toBytes();
             byte[] twice = new ByteWriter().putRaw(padding(mtu)).putRaw(once).toBytes();

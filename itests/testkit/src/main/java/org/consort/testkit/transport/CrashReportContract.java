@@ -40,7 +40,7 @@ public interface CrashReportContract extends UsesTestBed {
     }
 
     @Test
-    default void a_crash_report_has_a_size_limit() {
+    default void crash_report_at_the_size_limit_is_delivered_and_a_larger_one_is_rejected() {
         TestMember dead = bed().member("a");
         TestMember b = bed().member("b");
         String longest = "x".repeat(Channel.REPORT_LIMIT_BYTES);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 public interface ThreadContract extends UsesTestBed {
 
     @Test
-    default void tasks_run_in_order_on_the_group_thread_and_are_followed_by_burst_end() {
+    default void tasks_run_in_order_on_the_group_thread_and_are_followed_by_the_end_of_burst_callback() {
         TestMember a = bed().member("a");
         GroupThread thread = a.channel().thread();
         List<Integer> ran = new ArrayList<>();

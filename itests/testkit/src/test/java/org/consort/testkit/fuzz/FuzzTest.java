@@ -15,13 +15,13 @@ class FuzzTest {
     }
 
     @Test
-    void a_planted_bug_is_found() {
+    void fuzzer_finds_the_input_that_triggers_a_planted_bug() {
         AssertionError found = assertThrows(AssertionError.class, () -> Fuzzing.survives(Planted.class, 3_000_000));
         assertTrue(String.valueOf(found.getMessage()).contains("the planted bug"), found.getMessage());
     }
 
     @Test
-    void an_input_that_takes_too_much_memory_is_found() {
+    void fuzzer_reports_an_input_that_causes_an_out_of_memory_error() {
         AssertionError found = assertThrows(AssertionError.class, () -> Fuzzing.survives(Hoarding.class));
         assertTrue(String.valueOf(found.getMessage()).contains("OutOfMemoryError"), found.getMessage());
     }

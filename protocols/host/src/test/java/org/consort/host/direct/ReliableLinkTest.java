@@ -68,7 +68,7 @@ class ReliableLinkTest {
     }
 
     @Test
-    void the_window_starts_small_again_after_a_pause() {
+    void send_window_returns_to_its_initial_size_after_an_idle_second() {
         write(8 * MIB);
         roundTrips(30);
         nowNanos += 1_000_000_000;
@@ -78,7 +78,7 @@ class ReliableLinkTest {
     }
 
     @Test
-    void the_window_starts_small_again_when_an_acknowledgement_is_overdue() {
+    void send_window_returns_to_its_initial_size_when_an_acknowledgement_is_overdue() {
         write(16 * MIB);
         roundTrips(8);
         assertEquals(MIB, inFlight());

@@ -96,7 +96,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void a_jar_is_not_mistaken_for_a_zip_file_without_a_document() {
+    void jar_given_instead_of_a_feature_zip_is_rejected_with_an_error_that_says_it_is_a_jar() {
         assertFails(() -> read(TestJar.zip(Map.of("META-INF/MANIFEST.MF", new byte[1]))), "is a jar, not a feature");
     }
 
@@ -124,7 +124,7 @@ class ArchiveReaderTest {
     }
 
     @Test
-    void a_download_must_match_its_checksum() throws IOException {
+    void downloaded_jar_that_does_not_match_its_checksum_is_rejected() throws IOException {
         HttpServer server = serveFolder();
         try {
             MavenRepositories maven = new MavenRepositories(

@@ -78,7 +78,7 @@ class BlockingTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_bundle_that_blocks_in_stop_is_replaced_and_a_rollback_runs_a_new_copy() {
+    void bundle_that_blocks_in_stop_is_still_replaced_and_a_rollback_starts_a_second_instance_of_it() {
         FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
         scripts.put("stop shop 1", bundle -> block());
         FeatureTask second = task(feature("shop", bundle("shop", 2)));
@@ -93,7 +93,7 @@ class BlockingTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_bundle_that_throws_in_stop_is_removed() {
+    void bundle_whose_stop_method_throws_is_still_uninstalled() {
         deploy(feature("shop", bundle("shop", 1)));
         scripts.put("stop shop 1", bundle -> {
             throw new IllegalStateException("broken");
@@ -103,7 +103,7 @@ class BlockingTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_commit_starts_the_other_bundles_if_one_blocks() {
+    void commit_still_starts_the_other_bundles_if_one_bundle_blocks_while_starting() {
         scripts.put("start a 1", bundle -> new CountDownLatch(1).await());
         assertFails(
                 runtime.commit(brief(task(feature("a", bundle("a", 1)), feature("b", bundle("b", 1))))),

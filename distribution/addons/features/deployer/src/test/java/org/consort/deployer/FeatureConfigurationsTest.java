@@ -31,7 +31,7 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
-    void unchanged_configurations_and_their_bundles_are_not_touched() throws Exception {
+    void redeployment_does_not_rewrite_unchanged_configurations_or_restart_their_bundles() throws Exception {
         String configurations = "{'shop': {'hosts': ['a', 'b'], 'ports:int[]': [1], 'tags:Collection<String>': ['x']}}";
         deploy(feature("shop", configurations, bundle("shop", 1)));
         long changes = admin.getConfiguration("shop").getChangeCount();
@@ -42,7 +42,7 @@ class FeatureConfigurationsTest extends EmbeddedFelix {
     }
 
     @Test
-    void only_the_groups_own_stale_configurations_are_deleted() throws Exception {
+    void commit_deletes_stale_configurations_of_its_own_group_but_not_of_other_groups() throws Exception {
         configure("stale", Map.of(FeatureConfigurations.OWNER, "main"));
         configure("foreign", Map.of(FeatureConfigurations.OWNER, "other"));
         runtime.commit(task()).join();

@@ -37,7 +37,7 @@ class FeatureDocumentTest {
     }
 
     @Test
-    void a_bundle_may_be_a_string_or_an_object() throws IOException {
+    void bundle_entry_may_be_a_json_string_or_a_json_object() throws IOException {
         assertEquals(
                 List.of(
                         new FeatureDocument.BundleEntry("g:a:1", Optional.empty()),

@@ -37,7 +37,7 @@ class FeatureStoreTest {
     private final FeatureTask second = task(2, "two");
 
     @Test
-    void a_prepared_commit_only_renames_and_a_rollback_writes_nothing() throws IOException {
+    void commit_after_prepare_and_rollback_both_succeed_when_no_new_file_can_be_written() throws IOException {
         store().commit(first);
         store().prepare(second);
         assertEquals(first.all(), stored());
@@ -51,7 +51,7 @@ class FeatureStoreTest {
     }
 
     @Test
-    void only_the_committed_files_are_retained_and_only_the_owner_has_access() throws IOException {
+    void cleanup_keeps_only_committed_files_and_they_are_accessible_only_to_the_file_owner() throws IOException {
         store().commit(first);
         store().prepare(second);
         store().retain(first.all());
@@ -90,7 +90,7 @@ class FeatureStoreTest {
     }
 
     @Test
-    void a_damaged_jar_is_reported_and_then_repaired() throws IOException {
+    void damaged_stored_jar_is_reported_when_read_and_is_repaired_by_the_next_commit() throws IOException {
         store().commit(first);
         Files.writeString(jar(first), "owe");
         assertEquals(Optional.empty(), store().readAfter(1));

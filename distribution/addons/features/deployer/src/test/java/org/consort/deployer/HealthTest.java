@@ -71,7 +71,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void failing_health_check_fails_the_start_but_not_a_commit_or_other_features() {
+    void failing_health_check_fails_the_start_of_its_feature_but_not_a_commit_or_other_features() {
         FeatureDefinition shop = checkedBy(() -> new Result(Result.Status.CRITICAL, "no stock"));
         assertFails(
                 runtime.start(brief(task(shop))),
@@ -83,7 +83,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void a_check_that_throws_is_unhealthy() {
+    void health_check_that_throws_makes_its_bundle_unhealthy() {
         FeatureDefinition shop = checkedBy(() -> {
             throw new IllegalStateException("broken");
         });
@@ -92,7 +92,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void a_check_that_blocks_is_unhealthy() {
+    void health_check_that_blocks_makes_its_bundle_unhealthy() {
         FeatureDefinition shop = checkedBy(() -> {
             block();
             return new Result(Result.Status.OK, "");
@@ -115,7 +115,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void unsatisfied_reference_is_unhealthy_only_in_a_health_check_component() {
+    void unsatisfied_reference_fails_the_start_only_if_its_component_is_a_health_check() {
         String reference = "<reference name='database' interface='absent.Database'/>";
         deploy(feature("shop", component("idle", reference), component("fine", PROVIDES_CHECK)));
         assertFails(
@@ -125,7 +125,7 @@ class HealthTest extends EmbeddedFelix {
 
     @Test
     @Tag("full")
-    void an_exported_service_needs_a_ready_replica_and_its_primary_is_counted() {
+    void start_needs_a_ready_replica_of_an_exported_service_and_prepare_counts_affected_primaries() {
         Map<String, Object> properties = Map.of(
                 "service.exported.interfaces",
                 "*",

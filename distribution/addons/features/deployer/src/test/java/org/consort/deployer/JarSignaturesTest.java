@@ -52,7 +52,7 @@ class JarSignaturesTest extends EmbeddedFelix {
 
     /** If a jar has no entry {@code text}, Java and Felix fall back to reading the directory entry {@code text/}. */
     @Test
-    void a_file_that_is_disguised_as_a_directory_must_not_replace_a_signed_one() throws Exception {
+    void jar_in_which_a_signed_file_was_replaced_by_a_directory_entry_with_content_is_rejected() throws Exception {
         Map<String, byte[]> files = unzip(signed(authority.member("signer")));
         files.remove("text");
         files.put("text/", "forged".getBytes(StandardCharsets.UTF_8));
@@ -60,7 +60,7 @@ class JarSignaturesTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_file_that_is_disguised_as_a_directory_must_not_be_added() throws Exception {
+    void signed_jar_with_an_added_directory_entry_is_rejected_unless_the_entry_is_empty() throws Exception {
         Map<String, byte[]> files = unzip(signed(authority.member("signer")));
         files.put("Added.class/", new byte[1]);
         assertRefused(TestJar.zip(files), "Added.class/ is not signed");
@@ -70,7 +70,7 @@ class JarSignaturesTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_signed_file_must_not_be_removed() throws Exception {
+    void jar_from_which_a_signed_file_was_removed_is_rejected() throws Exception {
         Map<String, byte[]> files = unzip(signed(authority.member("signer")));
         files.remove("text");
         assertRefused(TestJar.zip(files), "text was removed after it was signed");

@@ -33,7 +33,7 @@ import org.osgi.framework.wiring.FrameworkWiring;
 class LifecycleTest extends EmbeddedFelix {
 
     @Test
-    void a_node_without_features_writes_nothing_and_starts_no_deferred_bundle() {
+    void committing_an_empty_feature_set_writes_no_files_and_starts_no_deferred_container_bundle() {
         AtomicInteger late = offerLateStart(() -> {});
         runtime.commit(new FeatureTask(FeatureSet.EMPTY, List.of(), task().jars(), LONG))
                 .join();
@@ -52,7 +52,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void bundle_is_hidden_after_prepare_and_is_started_transiently_by_start() {
+    void prepared_bundle_cannot_start_until_the_start_step_and_is_stored_only_by_the_commit() {
         FeatureTask task = task(feature("shop", bundle("shop", 1)));
         runtime.prepare(task).join();
         Bundle shop = featureBundles().findFirst().orElseThrow();
@@ -71,7 +71,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void update_keeps_the_previous_version_installed_until_commit_or_rollback() {
+    void feature_update_keeps_the_previous_version_installed_until_commit_or_rollback() {
         FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
         Bundle previous = featureBundles().findFirst().orElseThrow();
         runtime.start(task(feature("shop", bundle("shop", 2)))).join();
@@ -86,7 +86,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void update_keeps_the_data_area_and_rollback_restores_its_original_contents() throws IOException {
+    void feature_update_keeps_the_bundle_data_area_and_rollback_restores_its_original_contents() throws IOException {
         FeatureTask first = deploy(feature("shop", bundle("shop", 1)));
         Files.createDirectory(orders().getParent());
         Files.writeString(orders(), "two chairs");
@@ -131,7 +131,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void another_build_of_a_singleton_snapshot_replaces_the_first() {
+    void singleton_bundle_is_replaced_by_a_different_build_with_the_same_version() {
         TestJar shop = bundle("shop", 1).header("Bundle-SymbolicName", "shop;singleton:=true");
         deploy(feature("shop", shop));
         deploy(feature("shop", shop.entry("new", "")));
@@ -143,7 +143,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void dependent_bundles_are_stopped_first_on_a_deployer_thread_and_then_rewired() {
+    void replacing_a_bundle_stops_its_dependents_first_on_a_deployer_thread_and_then_restarts_them() {
         FeatureDefinition shop = feature("shop", bundle("shop", 1).imports("api"), bundle("other", 1));
         deploy(feature("api", bundle("api", 1).exports("api;version=1")), shop);
         scripts.put("stop shop 1", bundle -> events.add(Thread.currentThread().getName()));
@@ -188,7 +188,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void fragments_attach_to_and_detach_from_a_running_host() {
+    void fragment_bundles_attach_to_and_detach_from_a_running_host_bundle() {
         FeatureDefinition host = feature("host", bundle("host", 1));
         deploy(host);
         Bundle running = featureBundles().findFirst().orElseThrow();
@@ -212,7 +212,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_member_stores_the_features_that_it_does_not_run() {
+    void member_stores_the_jars_of_a_feature_even_if_it_is_not_selected_to_run_it() {
         FeatureTask all = task(feature("shop", bundle("shop", 1).imports("absent")));
         FeatureTask task = new FeatureTask(all.all(), List.of(), all.jars(), LONG);
         runtime.prepare(task).join();
@@ -260,7 +260,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void commit_repairs_bundles_that_were_stopped_uninstalled_or_left_over() throws Exception {
+    void commit_restores_stopped_or_uninstalled_bundles_and_removes_leftover_bundles() throws Exception {
         FeatureTask task = deploy(feature("shop", bundle("a", 1), bundle("b", 1)));
         List<Bundle> bundles = featureBundles().toList();
         bundles.get(0).stop();
@@ -272,7 +272,7 @@ class LifecycleTest extends EmbeddedFelix {
     }
 
     @Test
-    void a_commit_starts_the_other_bundles_if_one_fails() {
+    void commit_still_starts_the_other_bundles_if_one_bundle_fails_to_start() {
         scripts.put("start a 1", bundle -> {
             throw new IllegalStateException("no database");
         });

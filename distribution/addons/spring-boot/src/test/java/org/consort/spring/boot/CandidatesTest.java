@@ -131,7 +131,7 @@ class CandidatesTest {
     }
 
     @Test
-    void if_leader_method_can_close_its_own_application_context() {
+    void method_annotated_with_if_leader_can_close_its_own_application_context() {
         var context = applications.start("spring.lifecycle.timeout-per-shutdown-phase=1h", Billing.class);
 
         context.getBean(Billing.class).run(context::close);
@@ -229,7 +229,7 @@ class CandidatesTest {
     }
 
     @Test
-    void calls_during_startup_wait_for_the_election_and_placeholders_in_its_name_are_resolved() throws Exception {
+    void leader_only_calls_during_startup_wait_for_the_election_whose_name_may_have_placeholders() throws Exception {
         var context = applications.start("job=jobs consort.leader.timeout=1h", AtTheStart.class);
 
         await("ready");
@@ -265,7 +265,7 @@ class CandidatesTest {
     }
 
     @Test
-    void scheduled_methods_wait_for_a_leader_only_once_and_do_not_delay_other_jobs_again() throws Exception {
+    void scheduled_methods_wait_for_a_missing_leader_only_once_instead_of_on_every_run() throws Exception {
         applications.start(ALONE + " consort.leader.timeout=500ms", TwoJobs.class);
 
         // If every scheduled call waited for the leader timeout, this would take 200 s.
@@ -350,7 +350,7 @@ class CandidatesTest {
     }
 
     @Test
-    void invalid_leader_or_if_leader_method_fails_the_application_startup() {
+    void invalid_method_with_a_leader_or_if_leader_annotation_fails_the_application_startup() {
         assertAll(Stream.of(
                         Final.class,
                         Result.class,

@@ -25,7 +25,7 @@ class GroupsTest {
         "NOT_VOTING, OUT_OF_SERVICE",
         "VOTER_MISSING, UP"
     })
-    void instance_is_out_of_service_while_a_model_is_not_serving_or_it_is_not_voting(
+    void instance_is_out_of_service_while_a_model_is_failed_or_starting_or_the_node_is_not_voting(
             Group.Condition.Kind kind, String health) {
         assertEquals(health, health(Group.State.ACTIVE, List.of(), kind));
     }

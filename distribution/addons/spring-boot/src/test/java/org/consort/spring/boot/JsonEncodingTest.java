@@ -97,7 +97,7 @@ class JsonEncodingTest {
 
     @ParameterizedTest
     @ValueSource(classes = {Jackson2.class, Jackson3.class})
-    void stored_beans_can_gain_properties_and_be_replaced_without_an_equals_method(Class<?> mapper) {
+    void bean_stored_as_json_can_gain_properties_and_supports_conditional_replace_without_equals(Class<?> mapper) {
         Group group = applications.start("", mapper).getBean(Group.class);
         var before = DistributedMap.of(group, "carts", String.class, Old.Cart.class);
         var after = DistributedMap.of(group, "carts", String.class, New.Cart.class);

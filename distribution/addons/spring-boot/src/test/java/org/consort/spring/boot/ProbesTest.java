@@ -39,7 +39,7 @@ class ProbesTest {
     }
 
     @Test
-    void a_blocked_instance_stays_ready_and_live_and_can_be_forced() {
+    void blocked_instance_stays_up_and_live_and_its_endpoint_can_force_the_group_to_continue() {
         var context = applications.start(consort.group("a"), AVAILABILITY);
         ConsortEndpoint endpoint = context.getBean(ConsortEndpoint.class);
         String group = consort.group("a").name();
@@ -59,7 +59,7 @@ class ProbesTest {
 
     @Test
     @Tag("full")
-    void after_a_full_heap_a_member_that_completes_no_read_fails_liveness() throws Exception {
+    void after_an_out_of_memory_error_only_a_member_whose_reads_hang_fails_the_liveness_probe() throws Exception {
         var working = applications.start(consort.group("a"), AVAILABILITY);
         var blocked = applications.start(consort.group("c"), AVAILABILITY);
         consort.cut("c");

@@ -56,7 +56,7 @@ class UpgradeCommandTest {
     }
 
     @Test
-    void upgrade_of_an_unresponsive_node_requires_force() throws IOException {
+    void upgrade_of_an_unresponsive_node_requires_the_force_option() throws IOException {
         writePid();
         try (ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(new AdminSocket(home).file()));
@@ -73,7 +73,7 @@ class UpgradeCommandTest {
     }
 
     @Test
-    void node_that_is_stuck_during_startup_can_be_upgraded_without_force() throws IOException {
+    void node_that_is_stuck_during_startup_can_be_upgraded_without_the_force_option() throws IOException {
         writePid();
         assertFails(UNPACKS);
     }

@@ -44,7 +44,7 @@ class ApiClientTest {
     }
 
     @Test
-    void the_token_with_the_most_rights_is_used() throws IOException {
+    void client_picks_the_token_with_the_most_rights_from_the_token_file() throws IOException {
         assertEquals(Optional.of("w"), tokenOf("prometheus:read = r\nshop: write = w\n"));
         assertEquals(Optional.of("a"), tokenOf("shop:write = w\nann = a\nbob:operate = b\n"));
     }

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class WatchOptionTest {
 
     @Test
-    void watch_applies_only_to_a_single_command_that_ends_with_the_option() {
+    void watch_option_is_recognized_only_at_the_end_of_a_line_with_a_single_command() {
         assertTrue(WatchOption.isWanted("group members 'a b' --watch "));
         for (String once : new String[] {
             "group members",

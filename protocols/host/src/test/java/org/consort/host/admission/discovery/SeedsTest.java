@@ -84,7 +84,7 @@ class SeedsTest {
     }
 
     @Test
-    void rounds_in_which_a_node_has_denied_access_do_not_count_as_silence() {
+    void time_in_which_a_seed_denied_access_does_not_shorten_the_wait_for_it_once_it_is_silent() {
         Seeds lookedUp = lastSurvivor();
         search(lookedUp, ConnectFailure.DENIED, 0, 20_000);
         assertEquals(WAITS_FOR_B, search(lookedUp, ConnectFailure.SILENT, 20_000, 22_000));

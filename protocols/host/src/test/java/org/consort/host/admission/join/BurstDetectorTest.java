@@ -21,7 +21,7 @@ class BurstDetectorTest {
     }
 
     @Test
-    void sustained_rate_at_which_the_log_covers_a_suspicion_timeout_is_never_an_overflow() {
+    void sustained_write_rate_is_no_overflow_if_the_recent_log_holds_a_suspicion_timeout_of_writes() {
         detector = new BurstDetector(2048 * MIB, SUSPICION_NANOS, 0);
 
         assertEquals(0, write(50_000, 1000));

@@ -34,7 +34,7 @@ class RecoveryPolicyTest {
      */
     @ParameterizedTest
     @CsvSource({"105, 1, a", "110, 1, a", "111, 1, b", "105, 2, b", "100, 2, a"})
-    void node_with_an_unreadable_log_wins_only_if_no_readable_log_contains_its_state(
+    void node_with_an_unreadable_log_is_chosen_for_recovery_only_if_no_readable_log_contains_its_state(
             long index, long termId, String winner) {
         Offer readable = offer(100, List.of(1L, 110L), 110, 1);
         Offer unread = offer(index, List.of(), index, termId);
@@ -43,7 +43,7 @@ class RecoveryPolicyTest {
     }
 
     @Test
-    void node_with_an_unreadable_log_never_wins_over_a_node_that_has_applied_more() {
+    void node_with_an_unreadable_log_is_not_chosen_for_recovery_over_a_node_that_has_applied_more() {
         assertEquals(
                 "b",
                 forced(

@@ -40,7 +40,7 @@ class JoinThrottleTest {
     }
 
     @Test
-    void after_a_second_the_writers_share_half_of_the_joiners_speed() {
+    void after_a_second_without_catching_up_writers_are_together_limited_to_half_the_joiners_speed() {
         assertEquals(UNLIMITED, run(9, 100_000, 100_000));
         assertEquals(50_000, run(1, 100_000, 100_000));
         throttle.wrote(0, nowNanos);
@@ -68,7 +68,7 @@ class JoinThrottleTest {
     }
 
     @Test
-    void the_limit_stays_for_a_second_after_the_joiner_has_caught_up() {
+    void writers_stay_throttled_for_a_second_after_the_joiner_has_caught_up() {
         run(10, 100_000, 100_000);
         hasCaughtUp = true;
         assertEquals(50_000, run(9, 50_000, 50_000));

@@ -52,7 +52,7 @@ class LateChunksTest {
     }
 
     @Test
-    void late_credit_is_honored_after_the_sponsor_has_rewound_to_retransmit_chunks() throws IOException {
+    void late_acknowledgement_cancels_the_retransmission_of_the_chunks_that_it_confirms() throws IOException {
         ChunkSender out = sponsor();
         out.snapshot().write(new byte[1000]);
         out.snapshotWritten();

@@ -42,7 +42,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void tasks_wait_while_the_transport_is_replaced_and_keep_their_order() {
+    void tasks_wait_while_the_transport_bundle_is_replaced_and_keep_their_order() {
         openOn(first);
         MemberExecutor executor = new MemberExecutor(channel, Runnable::run);
         executor.execute(task("1"));
@@ -80,7 +80,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void arrival_task_of_a_move_runs_after_the_queued_tasks_even_during_a_transport_update() {
+    void move_to_a_transport_that_is_not_open_yet_runs_the_queued_tasks_before_the_arrival_task() {
         MemberExecutor executor = new MemberExecutor(first, Runnable::run);
         executor.execute(task("1"));
         executor.moveTo(channel, task("arrival"));
@@ -92,7 +92,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void a_move_to_a_closed_transport_changes_nothing() {
+    void move_to_the_thread_of_a_closed_transport_throws_and_tasks_keep_running_on_the_old_thread() {
         MemberExecutor executor = new MemberExecutor(first, Runnable::run);
         second.rejects = true;
         assertThrows(RejectedExecutionException.class, () -> executor.moveTo(second, task("arrival")));
@@ -102,7 +102,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void a_channel_that_is_not_open_yet_is_frozen_when_it_opens() {
+    void request_to_freeze_a_channel_that_is_not_open_yet_completes_when_the_channel_opens() {
         CompletableFuture<Void> frozen = channel.freezeSoon();
         assertFalse(frozen.isDone());
         openOn(first);
@@ -111,7 +111,7 @@ class MemberExecutorTest {
     }
 
     @Test
-    void direct_call_after_a_move_does_not_overtake_a_call_queued_from_the_old_thread() {
+    void direct_call_after_a_move_to_a_new_thread_does_not_overtake_a_call_queued_from_the_old_thread() {
         MemberExecutor executor = new MemberExecutor(first, Runnable::run);
         CrossThreadChannel far =
                 new CrossThreadChannel(second, new CrossThreadHandler(new ChannelHandler() {}, executor), false);

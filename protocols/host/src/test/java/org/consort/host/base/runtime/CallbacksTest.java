@@ -14,7 +14,7 @@ class CallbacksTest {
     private final Callbacks callbacks = new Callbacks("orders", new CallingThread(), () -> 1 << 20);
 
     @Test
-    void each_callback_that_runs_for_ten_seconds_is_reported_once() {
+    void each_callback_that_runs_for_ten_seconds_causes_one_blocked_thread_warning() {
         List<Long> reported = new ArrayList<>();
 
         callbacks.execute(() -> watch(0, 9, reported));
@@ -25,7 +25,7 @@ class CallbacksTest {
     }
 
     @Test
-    void an_idle_thread_is_not_reported() {
+    void idle_callback_thread_causes_no_blocked_thread_warning() {
         callbacks.warnIfBlocked(0);
 
         assertFalse(callbacks.warnIfBlocked(TimeUnit.HOURS.toNanos(1)));

@@ -72,7 +72,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void the_end_of_one_member_is_reported_while_the_process_continues() throws Exception {
+    void crash_report_of_one_member_is_sent_on_request_while_the_process_keeps_running() throws Exception {
         reported.set("a", address(first));
         reported.set("b", address(second));
 
@@ -85,7 +85,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void the_end_of_one_member_is_reported_even_if_the_process_ends_right_after() throws Exception {
+    void requested_crash_report_is_retried_even_if_the_process_exits_right_after_the_request() throws Exception {
         reported.set("a", address(first));
         awaitStarted();
 
@@ -115,7 +115,7 @@ class JvmCrashReporterTest {
     }
 
     @Test
-    void nothing_is_sent_when_no_report_is_left() throws Exception {
+    void reporter_exits_without_sending_anything_if_its_only_report_was_withdrawn() throws Exception {
         reported.set("a", address(first));
         reported.remove("a");
         ProcessHandle reporter = reported.reporter();

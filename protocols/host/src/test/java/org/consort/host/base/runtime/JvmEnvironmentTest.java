@@ -41,7 +41,8 @@ class JvmEnvironmentTest {
     }
 
     @Test
-    void only_a_free_loopback_port_is_vacant(@TempDir Path data) throws IOException {
+    void address_is_reported_as_vacant_only_if_it_is_a_loopback_port_without_a_listener(@TempDir Path data)
+            throws IOException {
         try (JvmEnvironment environment = new JvmEnvironment("a", data, false)) {
             int port;
             try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class WorkerPoolTest {
 
     @Test
-    void tasks_waiting_for_a_queued_task_do_not_deadlock_and_waits_beyond_the_reserve_are_rejected() throws Exception {
+    void tasks_that_wait_for_a_queued_task_do_not_deadlock_and_too_many_waits_throw() throws Exception {
         WorkerPool pool =
                 new WorkerPool("test", 2, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS)::execute);
         int tasks = WorkerPool.MAX_WAITING + WorkerPool.MAX_WAITING_IN_RESERVE + 20;

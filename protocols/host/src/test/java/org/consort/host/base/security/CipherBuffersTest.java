@@ -43,7 +43,7 @@ class CipherBuffersTest {
     }
 
     @Test
-    void released_buffer_is_reused() {
+    void buffer_returned_to_the_pool_is_reused() {
         assertSame(lendAndGiveBack(1).get(0), lendAndGiveBack(1).get(0));
     }
 

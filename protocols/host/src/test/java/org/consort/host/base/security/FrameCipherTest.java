@@ -62,7 +62,7 @@ class FrameCipherTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTHENTICATED", "ENCRYPTED"})
-    void each_flipped_bit_is_noticed(SecurityLevel level) {
+    void frame_with_any_single_bit_flipped_is_rejected(SecurityLevel level) {
         byte[] bytes = sealed(cipher(level), FRAME);
         for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {
             byte[] changed = bytes.clone();
@@ -96,7 +96,7 @@ class FrameCipherTest {
     }
 
     @Test
-    void frame_cannot_be_opened_with_another_key_or_security_level() {
+    void frame_is_rejected_by_a_cipher_with_another_key_or_security_level() {
         byte[] bytes = sealed(cipher(SecurityLevel.ENCRYPTED), FRAME);
         assertFalse(opens(new FrameCipher(new byte[16], SecurityLevel.ENCRYPTED), bytes));
         assertFalse(opens(cipher(SecurityLevel.AUTHENTICATED), bytes));

@@ -91,7 +91,7 @@ class GroupSecurityTest {
     }
 
     @Test
-    void invalid_settings_are_refused_with_the_remedy() {
+    void invalid_security_settings_are_refused_with_a_message_that_says_how_to_fix_them() {
         assertTrue(refused(Map.of("security", "encrypted")).contains("set 'security.secrets'"));
         assertTrue(refused(Map.of("security.secrets", "secrets")).contains("set security=encrypted"));
         assertTrue(refused(Map.of("security", "encrypted:k1")).contains("none, authenticated, encrypted"));
@@ -128,7 +128,8 @@ class GroupSecurityTest {
     }
 
     @Test
-    void an_invalid_file_keeps_the_previous_secrets_and_is_reported_until_it_is_corrected() throws IOException {
+    void invalid_secrets_file_leaves_the_previous_secrets_in_use_and_causes_a_warning_until_corrected()
+            throws IOException {
         secrets("k1");
         GroupSecurity security = read("encrypted");
         Files.writeString(file, "nonsense");

@@ -231,7 +231,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void a_wrong_secret_is_denied_even_during_a_transition() {
+    void peer_with_a_wrong_secret_is_denied_even_if_both_ends_also_accept_security_level_none() {
         denied(end(NONE, ENCRYPTED, "wrong"), end(NONE, ENCRYPTED, SECRET));
     }
 
@@ -243,7 +243,7 @@ class KeyExchangeTest {
     }
 
     @Test
-    void an_attacker_cannot_lower_the_level_to_authenticated() {
+    void handshake_is_denied_if_an_attacker_downgrades_it_from_encrypted_to_authenticated() {
         Change lower = (token, bytes) -> {
             if (token == Token.OPENING || token == Token.CHALLENGE) {
                 bytes[2] = 1;

@@ -28,7 +28,7 @@ class SignedReportTest {
     }
 
     @Test
-    void a_report_is_valid_only_for_its_member_group_and_secret() throws Denied {
+    void crash_report_is_denied_if_verified_with_another_member_incarnation_group_or_secret() throws Denied {
         LinkPolicy right = secret("g", "right");
         byte[] signed = SignedReport.sign(right, A, CONTENT);
         assertArrayEquals(CONTENT, SignedReport.verify(right, A, signed));
@@ -52,7 +52,7 @@ class SignedReportTest {
     }
 
     @Test
-    void report_signed_with_any_keyring_secret_is_accepted_and_unsigned_only_in_a_transition() throws Denied {
+    void report_signed_with_any_known_secret_is_accepted_and_unsigned_only_if_level_none_is_allowed() throws Denied {
         LinkPolicy rotating = secret("g", "new, old");
         assertArrayEquals(CONTENT, SignedReport.verify(rotating, A, SignedReport.sign(secret("g", "old"), A, CONTENT)));
 

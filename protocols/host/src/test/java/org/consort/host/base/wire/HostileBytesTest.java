@@ -34,7 +34,7 @@ class HostileBytesTest {
     }
 
     @Test
-    void a_view_is_read_as_it_was_written() {
+    void view_is_unchanged_after_encoding_and_decoding() {
         assertEquals(VIEW, ViewCodec.readView(ByteReader.of(viewBytes())));
     }
 

@@ -110,7 +110,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void a_write_is_retried_until_it_succeeds() throws IOException {
+    void failed_disk_write_is_retried_until_it_succeeds() throws IOException {
         Files.createFile(folder);
         sync(1);
 
@@ -158,7 +158,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void a_log_that_is_never_idle_confirms_records_after_a_compaction() {
+    void continuously_written_log_keeps_confirming_records_as_durable_after_a_compaction_starts() {
         sync(1);
         sync(2);
         log.roll();
@@ -202,7 +202,8 @@ class EpochLogTest implements EpochLog.Owner {
 
     @ParameterizedTest
     @CsvSource({"000001-000001-000001.log", "000001-000001.snapshot"})
-    void deleted_old_files_are_detected_until_a_compaction_has_saved_its_snapshot(String file) throws IOException {
+    void deleting_an_old_log_file_during_a_compaction_is_reported_and_stops_confirming_records(String file)
+            throws IOException {
         sync(1);
         publishSnapshot();
         log.roll();
@@ -266,7 +267,7 @@ class EpochLogTest implements EpochLog.Owner {
     }
 
     @Test
-    void a_new_snapshot_does_not_hide_a_write_that_fails() throws IOException {
+    void write_error_stays_reported_after_a_new_snapshot_until_the_write_succeeds() throws IOException {
         deleteSnapshot();
         log.roll();
         sync(2);

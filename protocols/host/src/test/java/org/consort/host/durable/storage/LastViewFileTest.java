@@ -115,7 +115,7 @@ class LastViewFileTest {
     }
 
     @Test
-    void nothing_is_left_after_delete() throws IOException {
+    void reading_after_the_file_was_deleted_returns_no_view() throws IOException {
         LastViewFile file = new LastViewFile(disk);
         assertFalse(file.hasWritten());
         file.write(view(1));

@@ -38,7 +38,7 @@ class OverwrittenEntriesTest {
     }
 
     @Test
-    void entries_are_saved_once_even_if_the_first_attempt_fails() throws IOException {
+    void overwritten_entries_are_written_to_exactly_one_file_even_if_the_first_attempt_fails() throws IOException {
         add(7, "chairs");
         add(8, "tables");
         Disk closed = new JvmDisk(folder);
@@ -73,8 +73,7 @@ class OverwrittenEntriesTest {
     }
 
     @Test
-    void only_files_saved_since_the_last_decision_are_marked_for_review_and_numbers_are_not_reused()
-            throws IOException {
+    void marking_for_review_skips_dismissed_and_later_files_and_file_numbers_are_not_reused() throws IOException {
         try (Disk disk = new JvmDisk(folder)) {
             add(7, "routine");
             entries.save(disk);

@@ -47,7 +47,7 @@ class NodeMemoryTest {
     }
 
     @Test
-    void model_with_its_own_limit_neither_reduces_the_limit_of_other_models_nor_hides_their_warning() {
+    void model_with_its_own_memory_limit_neither_reduces_the_limit_of_others_nor_hides_their_warning() {
         NodeMemory.GroupMemory group = new NodeMemory(HEAP).open();
         MemoryBudget rows = group.model(0, false);
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class RecoveryNotesTest {
 
     @Test
-    void new_timeline_follows_the_last_known_timeline_even_if_the_clock_was_set_back() {
+    void new_timeline_id_is_later_than_the_last_known_one_even_if_the_clock_was_set_back() {
         RecoveryNotes bootstrapNode = new RecoveryNotes();
         bootstrapNode.noteTimeline(Timelines.forced(0, 5_000L << 16), 4_000L << 16);
 

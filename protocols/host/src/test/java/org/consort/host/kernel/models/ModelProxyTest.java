@@ -52,7 +52,7 @@ class ModelProxyTest {
     }
 
     @Test
-    void reference_captured_by_a_default_method_calls_the_next_version_after_an_update() {
+    void reference_captured_by_a_default_method_calls_the_new_model_after_its_bundle_is_replaced() {
         ModelProxy proxy = ModelProxy.of("test", Api.class, of("one")).orElseThrow();
         Api held = (Api) proxy.proxy();
         Supplier<String> kept = held.later();
@@ -88,7 +88,7 @@ class ModelProxyTest {
     }
 
     @Test
-    void calls_without_a_cached_result_are_rejected_while_the_model_is_being_updated() {
+    void calls_without_a_cached_result_are_rejected_while_the_models_bundle_is_being_replaced() {
         ModelProxy proxy = ModelProxy.of("test", Calls.class, new Object()).orElseThrow();
         proxy.leave(BUSY, Map.of());
         Calls held = (Calls) proxy.proxy();

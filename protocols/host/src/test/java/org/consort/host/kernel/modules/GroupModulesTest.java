@@ -34,7 +34,7 @@ class GroupModulesTest implements ModuleRegistry {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void an_unprotected_group_does_not_continue_on_a_reconfigured_transport_that_exposes_it(boolean isExposed) {
+    void group_without_security_refuses_a_reconfigured_transport_whose_port_is_now_exposed(boolean isExposed) {
         SecuritySettings unprotected = SecuritySettings.of(new Settings("group", Map.of()));
         GroupModules modules = new GroupModules(this, List.of(), GroupSecurity.read("orders", unprotected, () -> {}));
         installed.put("second", new Port("tcp", "a:1", false));

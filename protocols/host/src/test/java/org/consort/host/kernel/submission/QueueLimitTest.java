@@ -47,7 +47,7 @@ class QueueLimitTest {
     }
 
     @Test
-    void reduced_limit_expires_after_an_idle_period() {
+    void queue_limit_lowered_by_an_overload_accepts_bursts_again_after_an_idle_period() {
         limit.accepted(1);
         overload();
         assertTrue(refuses(BURST_BYTES));

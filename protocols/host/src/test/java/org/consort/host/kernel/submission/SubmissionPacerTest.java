@@ -61,7 +61,7 @@ class SubmissionPacerTest {
      * would spin.
      */
     @Test
-    void deadline_is_cleared_once_it_has_fired() {
+    void pacer_requests_no_further_wakeup_once_its_deadline_has_fired() {
         pacer.limit(A, 1_000, 0);
         pacer.submitted(50, 0);
         assertEquals(0, pacer.allowedBytes(0));

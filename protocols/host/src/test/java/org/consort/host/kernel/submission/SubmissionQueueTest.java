@@ -95,7 +95,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void entries_submitted_while_the_queue_is_on_hold_wait_until_it_is_released() {
+    void entries_submitted_while_the_queue_is_on_hold_cannot_be_taken_until_the_hold_ends() {
         submit(1);
         submit(1);
         submissions.hold();
@@ -128,7 +128,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void full_queue_rejects_as_busy_and_accepts_again_when_blocks_are_released() {
+    void full_queue_rejects_submissions_as_busy_and_accepts_again_once_its_blocks_are_freed() {
         List<Block> held = new ArrayList<>();
         CompletableFuture<Outcome<ByteBuffer>> last = submit(1000);
         while (!last.isDone()) {
@@ -281,7 +281,7 @@ class SubmissionQueueTest {
     }
 
     @Test
-    void a_reliable_message_that_needs_fragments_is_refused() {
+    void message_at_delivery_level_reliable_is_refused_as_too_large_if_it_would_need_fragments() {
         assertFalse(submissions
                 .submit(Entries.MESSAGE, 7, ByteBuffer.allocate(32 << 10), Delivery.RELIABLE)
                 .isDone());

@@ -81,14 +81,14 @@ class FeatureZipTest {
     }
 
     @Test
-    void refuses_a_repository_that_does_not_exist() throws IOException {
+    void packing_rejects_a_repository_that_does_not_exist() throws IOException {
         Path file = write("shop.json", "{}");
 
         assertThrows(IllegalArgumentException.class, () -> pack(file, "repo.example.com/maven"));
     }
 
     @Test
-    void refuses_to_download_code_without_tls() {
+    void packing_refuses_to_download_jars_without_tls() {
         assertThrows(IllegalArgumentException.class, () -> pack(folder, "http://repo.example.com/maven"));
     }
 }

@@ -90,7 +90,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_transfer_continues_after_the_group_was_busy() {
+    void jar_transfer_resumes_after_the_group_temporarily_rejected_it_as_busy() {
         CompletableFuture<Deployment> result = cluster.node(0).features().submit(install(ONE));
         cluster.orderNext();
         cluster.node(0).rejects = true;
@@ -103,7 +103,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_report_is_submitted_again_after_the_group_was_busy() {
+    void members_deployment_report_is_resubmitted_after_the_group_rejected_it_as_busy() {
         cluster.node(2).rejects = true;
         CompletableFuture<Deployment> result = cluster.submit(install(TWO));
         assertFalse(result.isDone());
@@ -137,7 +137,7 @@ class DeploymentTest {
     }
 
     @Test
-    void update_proceeds_one_member_at_a_time_with_the_primary_last() {
+    void feature_update_proceeds_one_member_at_a_time_with_the_primary_last() {
         installOne();
         cluster.node(2).primaries = 1;
         cluster.nodes.forEach(node -> node.hangs = call -> call.startsWith("start"));
@@ -154,7 +154,7 @@ class DeploymentTest {
     }
 
     @Test
-    void after_a_failed_update_the_updated_members_roll_back_one_at_a_time() {
+    void after_a_failed_feature_update_the_updated_members_roll_back_one_at_a_time() {
         installOne();
         cluster.node(0).fails = call -> call.startsWith("start");
         cluster.nodes.forEach(node -> node.hangs = call -> call.startsWith("commit"));
@@ -183,7 +183,7 @@ class DeploymentTest {
     }
 
     @Test
-    void update_is_rolled_back_when_a_member_crashes_while_starting_the_new_version() {
+    void feature_update_is_rolled_back_when_a_member_crashes_while_starting_the_new_version() {
         installOne();
         cluster.node(2).hangs = call -> call.startsWith("start");
         CompletableFuture<Deployment> result = cluster.submit(update(TWO));
@@ -219,7 +219,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_version_that_no_remaining_member_has_checked_is_not_committed() {
+    void deployment_is_rolled_back_if_its_only_selected_member_crashes_while_preparing() {
         cluster.node(2).hangs = call -> call.startsWith("prepare");
         CompletableFuture<Deployment> result = cluster.submit(install(ONE).where("name=m2"));
         cluster.crash(2);
@@ -227,7 +227,7 @@ class DeploymentTest {
     }
 
     @Test
-    void conditional_feature_is_stored_by_all_members_and_an_update_keeps_its_condition() {
+    void feature_with_a_member_filter_is_stored_by_all_members_and_keeps_the_filter_when_updated() {
         cluster.submit(install(ONE).where("name=m1")).join();
         cluster.submit(update(TWO)).join();
         assertEquals(List.of("[]", RUNS_TWO, "[]"), cluster.running());
@@ -279,7 +279,7 @@ class DeploymentTest {
     }
 
     @Test
-    void joiner_is_not_ready_if_an_update_commits_before_its_report_is_delivered() {
+    void joiner_is_not_ready_if_a_newer_feature_version_commits_before_it_has_reported_the_old_one() {
         installOne();
         Node joiner = cluster.join();
         joiner.holds = true;
@@ -292,7 +292,7 @@ class DeploymentTest {
     }
 
     @Test
-    void deployment_continues_when_the_model_is_updated_or_a_runtime_is_detached() {
+    void deployment_completes_when_a_members_model_bundle_is_replaced_or_its_runtime_is_detached() {
         cluster = new Cluster(3);
         List<Registration> attached = cluster.nodes.stream().map(Node::attach).toList();
         cluster.settle();
@@ -332,7 +332,7 @@ class DeploymentTest {
     }
 
     @Test
-    void a_group_that_continues_from_an_older_copy_restores_the_features_that_it_has_lost() {
+    void group_that_continues_from_older_state_restores_its_lost_features_from_a_joiners_disk() {
         installOne();
         cluster.submit(update(TWO)).join();
         var newer = cluster.node(0).disk;
@@ -368,7 +368,7 @@ class DeploymentTest {
     }
 
     @Test
-    void bootstrap_node_with_an_unreadable_disk_reports_it_without_suggesting_a_deployment() {
+    void bootstrap_node_that_cannot_read_its_stored_features_reports_it_and_rejects_deployments() {
         cluster = new Cluster(1);
         cluster.node(0).fails = "read"::equals;
         cluster.node(0).attach();
@@ -397,7 +397,7 @@ class DeploymentTest {
     }
 
     @Test
-    void change_fails_if_any_member_does_not_accept_the_submitter_as_an_operator() {
+    void deployment_fails_if_any_member_does_not_accept_the_submitter_as_an_operator() {
         cluster.node(2).operators = "m2"::equals;
         assertTrue(done(cluster.submit(install(ONE))).reason().startsWith("m2: 'm0' is not in security.operators"));
         assertFalse(cluster.calls.contains("m2 prepare " + RUNS_ONE));
@@ -505,7 +505,7 @@ class DeploymentTest {
     }
 
     @Test
-    void changes_that_cannot_begin_are_rejected() {
+    void deployment_is_rejected_if_inapplicable_selecting_no_member_too_large_or_concurrent() {
         assertRejected(FeatureError.NOT_INSTALLED, cluster.submit(update(ONE)));
         assertRejected(FeatureError.NOT_INSTALLED, cluster.submit(remove("shop")));
         assertRejected(

@@ -21,7 +21,7 @@ class JarsTest {
      */
     @Test
     @Tag("full")
-    void a_jar_that_is_listed_many_times_is_examined_once() {
+    void missing_chunks_of_a_jar_that_is_listed_many_times_are_counted_once_and_quickly() {
         List<BundleArtifact> bundles = Collections.nCopies(
                 FeatureDefinition.MAX_BUNDLES, new BundleArtifact("g:b:1", "a".repeat(64), BundleArtifact.MAX_BYTES));
         FeatureSet features = new FeatureSet(

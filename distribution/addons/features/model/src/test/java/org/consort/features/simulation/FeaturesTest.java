@@ -65,7 +65,7 @@ class FeaturesTest {
     }
 
     @Test
-    void update_is_aborted_when_the_last_selected_member_leaves() {
+    void feature_update_is_aborted_when_the_last_selected_member_leaves() {
         pass(LongStream.of(22));
     }
 
@@ -80,7 +80,7 @@ class FeaturesTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NONE")
-    void checker_detects_each_injected_flaw(FeaturesFlaw flaw) {
+    void simulation_checker_detects_each_deliberately_injected_bug(FeaturesFlaw flaw) {
         for (long seed = 1; seed <= MAX_SEEDS; seed++) {
             FeaturesRun run = new FeaturesRun(seed, flaw, true);
             simulate(run, schedule(seed), Trace.none());

@@ -95,7 +95,7 @@ class CheckpointStoreTest {
     }
 
     @Test
-    void a_tree_of_any_depth_is_removed() throws Exception {
+    void job_directory_is_deleted_even_if_it_is_very_deeply_nested_and_read_only() throws Exception {
         shell(
                 "n=$(printf %0200d 0); mkdir -p $n; for i in $(seq 30); do mkdir up; mv $n up; mv up $n; done; chmod 500 $n");
 
@@ -112,7 +112,7 @@ class CheckpointStoreTest {
     }
 
     @Test
-    void an_incomplete_copy_does_not_replace_a_good_one() throws Exception {
+    void failed_write_of_an_archive_leaves_the_intact_stored_archive_in_place() throws Exception {
         ArchiveId id = pack();
 
         assertThrows(

@@ -83,7 +83,7 @@ class AbsenceTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2})
-    void attempt_keeps_running_if_its_member_is_excluded_only_briefly(int ranks) throws Exception {
+    void job_keeps_running_if_its_member_is_excluded_only_briefly(int ranks) throws Exception {
         Scheduler scheduler = open(Duration.ofMinutes(1));
         String line =
                 ranks == 1 ? waitForGo() : "consort-rsh $(sed -n '2s/ .*//p' $CONSORT_HOSTFILE) '" + waitForGo() + "'";
@@ -142,7 +142,8 @@ class AbsenceTest {
     }
 
     @Test
-    void a_job_that_ends_while_its_group_is_blocked_is_recorded_by_the_next_scheduler() throws Exception {
+    void result_of_a_job_that_ends_while_its_member_is_excluded_is_recorded_after_a_scheduler_restart()
+            throws Exception {
         Scheduler scheduler = open(Duration.ofHours(1));
         get(scheduler.submit(
                 JobSpec.shell(waitForGo() + "; echo 42 | tee answer").id("long").at(JobTarget.member("a"))));
@@ -166,7 +167,7 @@ class AbsenceTest {
     }
 
     @Test
-    void stopping_a_member_while_the_group_is_down_uses_no_attempt_even_if_it_returns_late() throws Exception {
+    void stopping_a_member_while_the_group_is_blocked_uses_no_job_attempt_even_if_it_returns_late() throws Exception {
         open(Duration.ofHours(1));
         schedulers.get("a").resize(TestMembers.slots(2));
         String line = "cat restart 2>/dev/null && exit; trap 'echo saved >restart; exit' TERM; " + waitForGo();
@@ -201,7 +202,7 @@ class AbsenceTest {
     }
 
     @Test
-    void lost_job_receives_its_result_files_when_its_member_rejoins() throws Exception {
+    void job_marked_as_lost_gets_its_result_files_when_its_member_rejoins() throws Exception {
         Scheduler scheduler = open(Duration.ofMillis(100));
         schedulers.get("a").resize(new Capacity(1, true, 50, 0, 0, Duration.ofHours(1)));
         get(scheduler.submit(
@@ -220,7 +221,7 @@ class AbsenceTest {
 
     @Test
     @Tag("full")
-    void member_that_runs_ranks_can_hand_its_job_over_while_the_group_is_blocked() throws Exception {
+    void parallel_job_resumes_from_a_checkpoint_after_one_of_its_members_stops_in_a_blocked_group() throws Exception {
         consort.start("d");
         consort.awaitView("a", "b", "c", "d");
         Scheduler scheduler = open(Duration.ofHours(1));
@@ -263,7 +264,7 @@ class AbsenceTest {
     }
 
     @Test
-    void job_of_a_crashed_member_is_lost_without_waiting_for_the_absence_timeout() throws Exception {
+    void job_of_a_crashed_member_is_marked_as_lost_without_waiting_for_the_absence_timeout() throws Exception {
         Scheduler scheduler = open(Duration.ofHours(1));
         get(scheduler.submit(JobSpec.shell(waitForGo()).id("long").at(JobTarget.member("a"))));
         AWAIT.until("it runs", () -> Files.exists(folder.resolve("runs")));

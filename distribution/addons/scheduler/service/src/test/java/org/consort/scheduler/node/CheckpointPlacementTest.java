@@ -21,13 +21,13 @@ class CheckpointPlacementTest {
     private static final List<Member> ALL = List.of(A, B, C);
 
     @Test
-    void member_on_another_host_is_preferred_for_a_copy() {
+    void member_on_another_machine_is_preferred_for_storing_a_checkpoint_copy() {
         assertEquals(C, CheckpointReplicator.preferOtherHost(List.of(B, C), List.of(A)));
         assertEquals(B, CheckpointReplicator.preferOtherHost(List.of(B), List.of(A)));
     }
 
     @Test
-    void a_checkpoint_without_holders_is_dropped_before_an_older_one() {
+    void checkpoint_that_no_current_member_stores_is_dropped_before_an_older_checkpoint() {
         CheckpointRow row = CheckpointRow.EMPTY.with(checkpoint(1, "a"), ALL).with(checkpoint(2, "gone"), ALL);
 
         assertEquals(
@@ -36,7 +36,7 @@ class CheckpointPlacementTest {
     }
 
     @Test
-    void committing_a_duplicate_or_abandoned_checkpoint_does_not_change_the_row() {
+    void committing_a_duplicate_or_abandoned_checkpoint_does_not_change_the_jobs_checkpoint_list() {
         CheckpointRow row = CheckpointRow.EMPTY.with(checkpoint(1, "a"), ALL);
         CheckpointRow later = row.noted(1, 3, "");
 

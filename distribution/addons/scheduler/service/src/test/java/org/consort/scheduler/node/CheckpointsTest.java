@@ -122,7 +122,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void matching_directory_is_not_a_checkpoint_and_the_job_detail_explains_why() {
+    void directory_that_matches_the_checkpoint_pattern_is_not_saved_and_the_job_detail_says_why() {
         start("mkdir restart.1; echo half >restart.1/state");
 
         assertEquals(List.of(), names(awaitDetail("restart.1 is a directory")));
@@ -191,7 +191,8 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_directory_that_cannot_be_saved_at_a_planned_stop_is_kept_without_its_temporary_files() throws Exception {
+    void job_directory_that_cannot_be_archived_at_a_planned_stop_is_kept_without_its_temporary_files()
+            throws Exception {
         start("touch $TMPDIR/junk; trap 'ln -s /etc/hosts hosts; printf saved >restart.2; exit' TERM");
         commit(1);
 
@@ -282,7 +283,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void a_stale_attempt_cannot_commit_and_its_uncommitted_archives_are_garbage() throws Exception {
+    void superseded_attempt_cannot_commit_a_checkpoint_and_its_uncommitted_archives_become_garbage() throws Exception {
         start("");
         commit(1);
         JobTable table = members.table(2);

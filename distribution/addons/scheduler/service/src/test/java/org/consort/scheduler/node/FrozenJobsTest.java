@@ -77,7 +77,7 @@ class FrozenJobsTest {
     }
 
     @Test
-    void every_field_of_a_release_0_1_row_survives_reading_and_rewriting() {
+    void job_row_written_by_consort_0_1_keeps_every_field_when_read_and_rewritten() {
         put("md", ROW);
 
         Job job = table.known("md").orElseThrow().job();

@@ -57,7 +57,7 @@ class JobFilesTest {
     }
 
     @Test
-    void input_and_result_survive_the_loss_of_their_members_and_the_history_limit() throws Exception {
+    void job_input_and_result_files_survive_members_leaving_and_the_trimming_of_the_job_history() throws Exception {
         members.scheduler(0).resize(slots(0));
         JobSpec spec = JobSpec.of("./run").id("sort");
         Job queued = members.submit(1, spec, input);
@@ -83,7 +83,7 @@ class JobFilesTest {
     }
 
     @Test
-    void an_input_is_refused_if_it_is_too_large_has_a_link_to_outside_or_gets_no_second_copy() throws Exception {
+    void job_input_is_rejected_if_it_is_too_large_links_to_outside_or_cannot_be_stored_twice() throws Exception {
         JobSpec spec = JobSpec.of("true");
         members.scheduler(2).resize(new Capacity(0, true, 50, 0, 1000, Duration.ZERO));
         assertTrue(refusal(() -> members.submit(2, spec, input)).detail().contains("larger than the 1000 bytes"));
@@ -106,7 +106,7 @@ class JobFilesTest {
     }
 
     @Test
-    void result_is_saved_despite_a_full_disk_an_unreadable_file_and_an_outside_link() throws Exception {
+    void job_result_is_archived_despite_a_full_disk_an_unreadable_file_and_an_outside_link() throws Exception {
         String line = "seq 300000 >answer; chmod 0 answer; ln -s /etc/hosts hosts; until [ -e " + folder
                 + "/go ]; do sleep 0.05; done";
         get(members.at(2).submit(JobSpec.shell("echo up; " + line).id("odd")));
@@ -176,7 +176,7 @@ class JobFilesTest {
     }
 
     @Test
-    void a_job_that_must_run_at_most_once_is_lost_at_a_planned_stop_and_keeps_its_files() throws Exception {
+    void at_most_once_job_is_marked_as_lost_at_a_planned_stop_and_keeps_its_files() throws Exception {
         get(members.at(2)
                 .submit(JobSpec.shell("trap 'echo 1 >partial; exit 0' TERM; echo up; sleep 1000 & wait")
                         .id("once")));
@@ -214,7 +214,7 @@ class JobFilesTest {
     }
 
     @Test
-    void failed_start_does_not_use_up_an_attempt() throws Exception {
+    void failure_to_start_a_job_does_not_use_up_one_of_its_attempts() throws Exception {
         Path attempts = folder.resolve("a/attempts-work");
         members.scheduler(0).resize(slots(0));
         Job queued = get(members.at(2).submit(JobSpec.of("true").id("once")));

@@ -145,7 +145,7 @@ class JobLifecycleTest {
     }
 
     @Test
-    void unknown_properties_in_a_row_are_ignored_and_malformed_rows_yield_no_job() {
+    void unknown_properties_in_a_row_are_ignored_and_a_malformed_row_is_parsed_as_no_job() {
         assertTrue(JobTable.version(row("command.0=true\nmood=good\n", 5)).isPresent());
         for (String nonsense :
                 List.of("", "command.0=", "command.0=x\nstate=happy", "command.0=x\nended=soon", "\\u00")) {

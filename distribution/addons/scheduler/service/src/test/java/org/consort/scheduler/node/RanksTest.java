@@ -63,7 +63,7 @@ class RanksTest {
     }
 
     @Test
-    void the_command_starts_processes_on_the_members_in_its_host_file() throws Exception {
+    void job_command_can_start_processes_only_on_the_members_in_its_host_file() throws Exception {
         String line =
                 "cat $CONSORT_HOSTFILE; consort-rsh c true; consort-rsh b 'echo $CONSORT_RANKS $(cat input); touch b; exit 7'";
         members.submit(
@@ -118,7 +118,7 @@ class RanksTest {
 
     @Test
     @Tag("full")
-    void job_start_and_new_offer_are_rejected_if_based_on_an_outdated_reservation() {
+    void starting_a_job_or_offering_slots_is_rejected_as_a_conflict_if_based_on_outdated_slot_offers() {
         get(scheduler.submit(JobSpec.of("true").id("huge").ranks(5)));
         AWAIT.until("all have made an offer", () -> offers().all().size() == 3);
         Offers before = offers();

@@ -113,7 +113,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_signed_job_is_held_if_its_files_are_not_signed() throws Exception {
+    void signed_job_is_not_started_if_its_input_files_are_not_signed() throws Exception {
         for (int member = 0; member < 3; member++) {
             members.scheduler(member).resize(new Capacity(2, false, KEPT, 0));
         }
@@ -230,7 +230,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_request_for_an_unreadable_job_is_not_retryable() throws Exception {
+    void cancelling_a_job_whose_row_is_malformed_fails_as_refused() throws Exception {
         get(members.at(0).jobs());
         get(members.group(0).get(Database.class).put(JobTable.JOBS, Key.of("garbled"), new byte[] {'?'}));
 
@@ -238,7 +238,7 @@ class SchedulerTest {
     }
 
     @Test
-    void finished_fails_if_the_job_cannot_be_read_after_a_gap_in_the_watch() throws Exception {
+    void wait_for_a_job_fails_if_its_watch_missed_events_and_the_node_has_left_the_group() throws Exception {
         CompletableFuture<Job> end = new CompletableFuture<>();
         JobTable table = new JobTable(members.group(2));
         members.leave(2);
@@ -346,7 +346,7 @@ class SchedulerTest {
     }
 
     @Test
-    void a_member_runs_no_jobs_in_an_unprotected_group_unless_it_is_configured_to() {
+    void a_member_runs_no_jobs_in_an_unprotected_group_unless_it_is_configured_to_allow_that() {
         Scheduler scheduler = members.at(2);
         members.scheduler(2).resize(Capacity.of(new Settings("scheduler", Map.of("slots", "2"))));
 

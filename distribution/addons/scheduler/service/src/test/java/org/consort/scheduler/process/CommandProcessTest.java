@@ -173,7 +173,7 @@ class CommandProcessTest {
     }
 
     @Test
-    void without_namespaces_a_command_that_kills_its_guard_is_still_ended() throws Exception {
+    void without_namespaces_a_command_can_be_terminated_even_after_it_has_killed_its_guard_process() throws Exception {
         CommandProcess run =
                 startUp(JobSpec.shell("kill -KILL $(cut -d' ' -f6 /proc/$$/stat); echo up; exec sleep 1002"), PLAIN);
 
@@ -199,7 +199,7 @@ class CommandProcessTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void pause_fails_while_a_checkpoint_file_is_open_and_otherwise_stops_all_writes(boolean hasNamespaces)
+    void pausing_a_command_fails_while_its_checkpoint_file_is_open_and_otherwise_stops_its_writes(boolean hasNamespaces)
             throws Exception {
         String line =
                 "exec 3>restart; echo up; until [ -e close ]; do sleep 0.02; done; exec 3>&-; while :; do echo >>log; done";
