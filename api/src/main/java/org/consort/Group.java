@@ -84,7 +84,7 @@ public interface Group extends Messenger {
              * the files in which they are saved. The condition ends when an operator removes these files.
              */
             ENTRIES_OVERWRITTEN,
-            /** This node can't send its state to joiners. */
+            /** This node can't send its state to nodes that are joining the group. */
             TRANSFER_FAILING,
             /** A model refuses requests at this node, because its bundle is being replaced. */
             MODEL_MISSING,
@@ -390,7 +390,10 @@ public interface Group extends Messenger {
      */
     View view();
 
-    /** The epoch that this node is in. */
+    /**
+     * Returns the number of the epoch that this node is in. An epoch is the part of the log that one protocol instance
+     * orders.
+     */
     long epoch();
 
     /**

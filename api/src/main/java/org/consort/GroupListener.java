@@ -44,7 +44,7 @@ public interface GroupListener {
      */
     default void onGap(long afterIndex, long toIndex) {}
 
-    /** Called when a view has been installed. */
+    /** Called when a new membership view has been installed. */
     default void onView(View view) {}
 
     /**

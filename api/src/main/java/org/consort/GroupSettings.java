@@ -66,7 +66,7 @@ public final class GroupSettings {
         return new GroupSettings(name, "ring", "tcp", List.of(), Map.of());
     }
 
-    /** Returns a copy with these seeds. */
+    /** Returns a copy with these seeds, the addresses at which the node looks for the group. */
     public GroupSettings seeds(String... addresses) {
         return new GroupSettings(name, protocol, transport, List.of(addresses), settings);
     }
@@ -76,7 +76,7 @@ public final class GroupSettings {
         return new GroupSettings(name, type, transport, seeds, settings);
     }
 
-    /** Returns a copy with another transport. */
+    /** Returns a copy that uses the transport with the given name. */
     public GroupSettings transport(String named) {
         return new GroupSettings(name, protocol, named, seeds, settings);
     }

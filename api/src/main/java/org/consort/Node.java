@@ -42,7 +42,7 @@ public interface Node extends AutoCloseable {
     /** The groups that this node has joined. */
     Collection<Group> groups();
 
-    /** The group of this name. */
+    /** Returns this node's group with the given name, if any. */
     Optional<Group> group(String name);
 
     /**

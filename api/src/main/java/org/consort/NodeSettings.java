@@ -35,7 +35,7 @@ public final class NodeSettings {
         this.data = data;
     }
 
-    /** Creates settings with a shutdown hook. */
+    /** Creates settings with the shutdown hook enabled and no data directory. */
     @Provisional
     public NodeSettings(String name, Map<String, String> properties, Map<String, Map<String, String>> transports) {
         this(name, properties, transports, true, Optional.empty());

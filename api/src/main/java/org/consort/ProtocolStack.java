@@ -32,7 +32,7 @@ public record ProtocolStack(String protocol, String transport, Map<String, Strin
         return new ProtocolStack(protocol, Map.of());
     }
 
-    /** Returns a copy with the transport of this name. */
+    /** Returns a copy that uses the transport with the given name. */
     public ProtocolStack over(String name) {
         return new ProtocolStack(protocol, name, settings);
     }

@@ -21,7 +21,7 @@ public final class StackChangeResult {
         this.missing = List.copyOf(missing);
     }
 
-    /** The new epoch. */
+    /** Returns the number of the epoch that the stack change has started. */
     public long epoch() {
         return epoch;
     }

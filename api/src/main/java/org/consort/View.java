@@ -28,7 +28,7 @@ public record View(
         int nextOrdinal,
         List<Member> members) {
 
-    /** Decides which members may form the next view. */
+    /** The rule that decides which members may form the next view. */
     public enum Policy {
         /** The members must be a majority of the last view. Members that are proven dead are not counted. */
         MAJORITY,
@@ -66,12 +66,12 @@ public record View(
         return rankOf(id) >= 0;
     }
 
-    /** The member of this name, whatever its incarnation. */
+    /** Returns the member with the given name, regardless of its incarnation, if the view contains it. */
     public Optional<Member> member(String name) {
         return members.stream().filter(m -> m.name().equals(name)).findFirst();
     }
 
-    /** The oldest member. */
+    /** Returns the member that has been in the group the longest. */
     public Member oldest() {
         return members.get(0);
     }

@@ -19,7 +19,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Collectives {
 
-    /** The maximum size of a communicator. */
+    /** The maximum number of members in a communicator. */
     int SIZE_LIMIT = 256;
 
     /**

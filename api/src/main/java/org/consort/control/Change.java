@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Change {
 
-    /** The longest argument, in bytes. */
+    /** The maximum size of a change's argument, in bytes. */
     public static final int ARGUMENT_LIMIT = 1 << 20;
 
     /** The maximum timeout. */
@@ -104,12 +104,12 @@ public final class Change {
         return of(type, ByteBuffer.wrap(Utf8.encode(argument)));
     }
 
-    /** Returns a copy with another target. */
+    /** Returns a copy with another target, which selects the members that prepare the change. */
     public Change at(Target where) {
         return new Change(type, argument, where, rule, timeout, ejectOnMismatch);
     }
 
-    /** Returns a copy with another rule. */
+    /** Returns a copy with another commit rule. */
     public Change decidedBy(CommitRule by) {
         return new Change(type, argument, target, by, timeout, ejectOnMismatch);
     }

@@ -26,7 +26,7 @@ public sealed interface Condition {
     /** How deep conditions may nest. */
     int DEPTH_LIMIT = 32;
 
-    /** The member has a property of this name. */
+    /** Matches a member that has a property with this key. Every member matches the key {@code name}. */
     @Provisional
     record Has(String key) implements Condition {
         @Override
@@ -40,7 +40,9 @@ public sealed interface Condition {
         }
     }
 
-    /** The member's property of this name has this value. */
+    /**
+     * Matches a member whose property with this key has this value. The key {@code name} defaults to the member's name.
+     */
     @Provisional
     record Equal(String key, String value) implements Condition {
         @Override

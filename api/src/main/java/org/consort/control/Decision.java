@@ -16,7 +16,7 @@ public record Decision(Receipt receipt, long decidedAt, Status status, List<Resu
 
     /** How a change was decided. */
     public enum Status {
-        /** The rule was met; all members commit. */
+        /** The commit rule was met, so all members commit the change. */
         COMMITTED,
         /** The rule was not met; members that prepared the change roll it back. */
         ROLLED_BACK,

@@ -19,7 +19,7 @@ public record Result(MemberId member, Kind kind, ByteBuffer value, String reason
 
     /** The kind of result. */
     public enum Kind {
-        /** The target prepared the change. */
+        /** The target member prepared the change successfully. */
         SUCCEEDED,
         /** The target failed to prepare the change. */
         FAILED,

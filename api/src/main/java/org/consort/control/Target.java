@@ -11,10 +11,10 @@ import org.consort.Provisional;
  */
 public sealed interface Target {
 
-    /** The maximum number of names in a target. */
+    /** The maximum number of member names that a target may list. */
     int NAME_COUNT_LIMIT = 256;
 
-    /** Every member. */
+    /** The target that selects every member. */
     @Provisional
     record All() implements Target {
         @Override
@@ -66,12 +66,12 @@ public sealed interface Target {
     /** Returns true if the given member of the view is one of the targets. */
     boolean selects(Member member);
 
-    /** Every member. */
+    /** Returns the target that selects every member. */
     static Target all() {
         return new All();
     }
 
-    /** The members with these names. */
+    /** Returns the target that selects the members with these names. */
     static Target members(String... names) {
         return new Named(Set.copyOf(Arrays.asList(names)));
     }

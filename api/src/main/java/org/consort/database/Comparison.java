@@ -67,12 +67,12 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
         return value.duplicate();
     }
 
-    /** Starts a comparison of one row. */
+    /** Returns a builder for a comparison that tests one row. */
     public static Builder of(String table, Key key) {
         return of(table, KeyRange.only(key));
     }
 
-    /** Starts a comparison of all rows of a range. */
+    /** Returns a builder for a comparison that tests all rows of a key range. */
     public static Builder of(String table, KeyRange range) {
         return new Builder(table, range);
     }
@@ -88,12 +88,12 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
             this.range = range;
         }
 
-        /** Compares the revision of the last write. */
+        /** Returns a comparison of the revision of the row's last write with the given revision. */
         public Comparison revision(Operator operator, long revision) {
             return number(Field.REVISION, operator, revision);
         }
 
-        /** Compares the revision at which the row was created. */
+        /** Returns a comparison of the revision at which the row was created with the given revision. */
         public Comparison createRevision(Operator operator, long revision) {
             return number(Field.CREATE_REVISION, operator, revision);
         }
@@ -103,12 +103,12 @@ public record Comparison(String table, KeyRange range, Field field, Operator ope
             return number(Field.VERSION, operator, version);
         }
 
-        /** Compares the ID of the row's lease. */
+        /** Returns a comparison of the ID of the row's lease with the given ID. */
         public Comparison lease(Operator operator, long lease) {
             return number(Field.LEASE, operator, lease);
         }
 
-        /** Compares the value. */
+        /** Returns a comparison of the row's value with the given value. */
         public Comparison value(Operator operator, byte[] value) {
             return new Comparison(table, range, Field.VALUE, operator, 0, ByteBuffer.wrap(value));
         }

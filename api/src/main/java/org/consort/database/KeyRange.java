@@ -24,7 +24,7 @@ public record KeyRange(Key from, Optional<Key> to) {
         }
     }
 
-    /** All keys. */
+    /** Returns the range that contains all keys. */
     public static KeyRange all() {
         return new KeyRange(Key.FIRST, Optional.empty());
     }
@@ -44,17 +44,17 @@ public record KeyRange(Key from, Optional<Key> to) {
         return new KeyRange(from, Optional.empty());
     }
 
-    /** One key. */
+    /** Returns the range that contains only the given key. */
     public static KeyRange only(Key key) {
         return key.length() == Key.LIMIT ? prefix(key) : of(key, key.next());
     }
 
-    /** The keys that begin with this one. */
+    /** Returns the range of all keys that begin with the given prefix. */
     public static KeyRange prefix(Key prefix) {
         return new KeyRange(prefix, prefix.behind());
     }
 
-    /** The keys that begin with this string. */
+    /** Returns the range of all keys that begin with the given string. */
     public static KeyRange prefix(String prefix) {
         return prefix(Key.of(prefix));
     }

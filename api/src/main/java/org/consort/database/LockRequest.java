@@ -19,7 +19,7 @@ public final class LockRequest {
     /** Maximum number of scopes of a request. */
     public static final int MAX_SCOPES = 256;
 
-    /** Maximum lease, timeout and time to live. */
+    /** The maximum duration of a lease, a timeout or a time to live. */
     public static final Duration MAX_DURATION = Duration.ofDays(3650);
 
     /**
@@ -85,7 +85,7 @@ public final class LockRequest {
         return heldLock;
     }
 
-    /** An exclusive lock on a key. */
+    /** Returns a request for an exclusive lock on a key. */
     public static LockRequest exclusive(String table, Key key) {
         return exclusive(table, KeyRange.only(key));
     }
@@ -95,7 +95,7 @@ public final class LockRequest {
         return new LockRequest(new Scope(table, range, true));
     }
 
-    /** A shared lock on a key. */
+    /** Returns a request for a shared lock on a key. */
     public static LockRequest shared(String table, Key key) {
         return shared(table, KeyRange.only(key));
     }
@@ -112,12 +112,12 @@ public final class LockRequest {
         return new LockRequest(all, lease, timeout, heldLock);
     }
 
-    /** Returns a copy with a lease. */
+    /** Returns a copy that requests the lock with a lease of the given duration. */
     public LockRequest lease(Duration time) {
         return new LockRequest(scopes, Optional.of(time), timeout, heldLock);
     }
 
-    /** Returns a copy with a timeout. */
+    /** Returns a copy with the given maximum time to wait for the lock. */
     public LockRequest timeout(Duration time) {
         return new LockRequest(scopes, lease, Optional.of(time), heldLock);
     }

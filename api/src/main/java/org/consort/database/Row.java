@@ -19,7 +19,7 @@ public final class Row {
     private final long lease;
     private final Optional<MemberId> writer;
 
-    /** Takes a read-only view of the value. */
+    /** Creates a row that keeps a read-only view of the value, without copying the bytes. */
     @Provisional
     public Row(
             Key key,

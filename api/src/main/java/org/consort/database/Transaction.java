@@ -36,7 +36,7 @@ public final class Transaction {
     /** Maximum size of a value, in bytes. */
     public static final int MAX_VALUE_BYTES = 3 << 19;
 
-    /** Maximum size of all keys and values, in bytes. */
+    /** The maximum total size of the keys and values in one transaction, in bytes. */
     public static final int MAX_BYTES = 4 << 20;
 
     private final List<TransactionStep> steps;
@@ -85,7 +85,7 @@ public final class Transaction {
         return unlocks;
     }
 
-    /** Starts a transaction. */
+    /** Returns a builder for a new transaction. */
     public static Builder builder() {
         return new Builder();
     }
@@ -180,7 +180,7 @@ public final class Transaction {
             return add(new TransactionStep.IfNoTurn(table, checked(key)));
         }
 
-        /** Continues only if there is no such row. */
+        /** Adds a step that lets the transaction continue only if the row does not exist. */
         public Builder ifAbsent(String table, Key key) {
             return ifRevision(table, key, 0);
         }
@@ -247,7 +247,7 @@ public final class Transaction {
                     table, checked(key), value.map(ByteBuffer::wrap), Objects.requireNonNull(lease, "lease")));
         }
 
-        /** Deletes a row, if it exists. */
+        /** Adds a step that deletes a row, if it exists. */
         public Builder delete(String table, Key key) {
             return add(new TransactionStep.Delete(table, checked(key)));
         }

@@ -18,7 +18,7 @@ public sealed interface TransactionStep {
         String table();
     }
 
-    /** Continues only if the lock is still held. */
+    /** A step that lets the transaction continue only if the lock is still held. */
     record IfHeld(LockHandle lock) implements TransactionStep {}
 
     /** Continues only if the row has this revision; 0 if the row must not exist. */
@@ -86,7 +86,7 @@ public sealed interface TransactionStep {
     /** Continues only if nobody holds an exclusive turn (an advisory lock for optimistic writers) for the row. */
     record IfNoTurn(String table, Key key) implements OnTable {}
 
-    /** Appends a row to the queue of a prefix. */
+    /** A step that appends a row to the queue whose keys begin with the given prefix. */
     record Enqueue(String table, Key prefix, ByteBuffer value) implements OnTable {
 
         /** Copies the value. */
@@ -104,7 +104,7 @@ public sealed interface TransactionStep {
     /** Claims the first free row in the queue of a prefix. */
     record Claim(String table, Key prefix) implements OnTable {}
 
-    /** Frees a claimed row. */
+    /** A step that frees a claimed row of a queue, so that the row can be claimed again. */
     record Requeue(String table, Key key) implements OnTable {}
 
     /** Reads a row, as it is after the previous steps. */

@@ -14,32 +14,35 @@ import org.consort.Registration;
  */
 public record Agreement<T>(Equilibrium equilibrium, String name, AgreementKind<T> kind) {
 
-    /** See {@link Equilibrium#open}. */
+    /** Opens this agreement. See {@link Equilibrium#open}. */
     public CompletableFuture<Long> open() {
         return equilibrium.open(name, kind);
     }
 
-    /** See {@link Equilibrium#propose}. */
+    /** Proposes a value on behalf of this member. See {@link Equilibrium#propose}. */
     public void propose(T value) {
         equilibrium.propose(name, kind, value);
     }
 
-    /** See {@link Equilibrium#status}. */
+    /** Returns the current status of this agreement at this member. See {@link Equilibrium#status}. */
     public Optional<AgreementStatus<T>> status() {
         return equilibrium.status(name, kind);
     }
 
-    /** See {@link Equilibrium#onSettled}. */
+    /**
+     * Registers a listener that is notified when this agreement settles or is no longer settled. See
+     * {@link Equilibrium#onSettled}.
+     */
     public Registration onSettled(double epsilon, SettledListener<T> listener) {
         return equilibrium.onSettled(name, kind, epsilon, listener);
     }
 
-    /** See {@link Equilibrium#freeze}. */
+    /** Settles this agreement, and makes its value final in the log. See {@link Equilibrium#freeze}. */
     public CompletableFuture<T> freeze() {
         return equilibrium.freeze(name, kind);
     }
 
-    /** See {@link Equilibrium#frozen}. */
+    /** Returns the value that was frozen last, if any. See {@link Equilibrium#frozen}. */
     public Optional<FrozenValue<T>> frozen() {
         return equilibrium.frozen(name, kind);
     }

@@ -4,7 +4,7 @@ package org.consort.equilibrium;
 public enum AgreementError implements org.consort.ErrorCode {
     /** There is no agreement of this name, or it was dropped. */
     NO_SUCH_AGREEMENT,
-    /** The agreement has another kind or another ε. */
+    /** The existing agreement has a different kind or a different tolerance ε than the request specifies. */
     KIND_MISMATCH,
     /**
      * There is nothing to freeze: nothing was proposed, or all members that contributed to an {@link Average} have

@@ -37,7 +37,7 @@ public final class TokenFile {
 
     private record Token(Client client, byte[] digest) {}
 
-    /** The holder of a token, and its role. */
+    /** The name and the role of a client that holds an access token. */
     public record Client(String name, Role role) {}
 
     private TokenFile(Path file, String owner, Consumer<String> errors) {

@@ -8,7 +8,7 @@ public enum MemoryError implements org.consort.ErrorCode {
     REGION_EXISTS,
     /** The total size of all regions would exceed the limit of the node that sent the request. */
     QUOTA,
-    /** Some of the bytes are not in the region. */
+    /** Some of the accessed bytes lie outside the region. */
     OUT_OF_RANGE,
     /** The offset of an atomic operation is not a multiple of the number's width. */
     MISALIGNED,

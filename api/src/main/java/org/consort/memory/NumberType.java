@@ -12,26 +12,26 @@ import org.consort.spi.memory.PrimitiveType;
  */
 public final class NumberType<T> {
 
-    /** 1 byte. */
+    /** The type of a 1-byte integer. */
     public static final NumberType<Byte> BYTE =
             new NumberType<>(PrimitiveType.BYTE, value -> value, bits -> (byte) bits);
 
-    /** 2 bytes. */
+    /** The type of a 2-byte integer. */
     public static final NumberType<Short> SHORT =
             new NumberType<>(PrimitiveType.SHORT, value -> value, bits -> (short) bits);
 
-    /** 4 bytes. */
+    /** The type of a 4-byte integer. */
     public static final NumberType<Integer> INT =
             new NumberType<>(PrimitiveType.INT, value -> value, bits -> (int) bits);
 
-    /** 8 bytes. */
+    /** The type of an 8-byte integer. */
     public static final NumberType<Long> LONG = new NumberType<>(PrimitiveType.LONG, value -> value, bits -> bits);
 
-    /** 4 bytes. */
+    /** The type of a 4-byte floating-point number. */
     public static final NumberType<Float> FLOAT =
             new NumberType<>(PrimitiveType.FLOAT, Float::floatToRawIntBits, bits -> Float.intBitsToFloat((int) bits));
 
-    /** 8 bytes. */
+    /** The type of an 8-byte floating-point number. */
     public static final NumberType<Double> DOUBLE =
             new NumberType<>(PrimitiveType.DOUBLE, Double::doubleToRawLongBits, Double::longBitsToDouble);
 
@@ -67,7 +67,7 @@ public final class NumberType<T> {
         return bits.applyAsLong(number) & primitive.mask();
     }
 
-    /** The number that these bits represent. */
+    /** Returns the number of this type that the given raw bits represent. */
     public T value(long ofBits) {
         return value.apply(ofBits);
     }

@@ -230,7 +230,7 @@ public final class Region {
         return exchangeIf(type, offset, new long[] {type.bits(expected), type.bits(value)}, type::value);
     }
 
-    /** Sets the value. Returns the previous one. */
+    /** Sets the number at the given offset. Returns the previous value. */
     public <T> CompletableFuture<T> getAndSet(NumberType<T> type, long offset, T value) {
         return update(AtomicOperation.Kind.EXCHANGE, type, offset, value);
     }

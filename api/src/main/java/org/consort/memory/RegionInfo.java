@@ -13,6 +13,6 @@ import org.consort.Provisional;
 @Provisional
 public record RegionInfo(String name, long index, long sizeBytes, long allocatedBytes) {
 
-    /** The largest size: 64 GiB. */
+    /** The maximum size of a region: 64 GiB. */
     public static final long MAX_SIZE_BYTES = 1L << 36;
 }

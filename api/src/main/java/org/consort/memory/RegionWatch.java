@@ -19,7 +19,7 @@ public final class RegionWatch extends WatchCursor.Owner {
         this.length = length;
     }
 
-    /** Watches a whole region. */
+    /** Returns a watch that covers the whole of the named region. */
     public static RegionWatch of(String region) {
         return new RegionWatch(region, 0, Long.MAX_VALUE);
     }
@@ -42,7 +42,7 @@ public final class RegionWatch extends WatchCursor.Owner {
         return region;
     }
 
-    /** The offset of the first byte. */
+    /** Returns the offset of the first watched byte in the region. */
     public long offset() {
         return offset;
     }

@@ -57,7 +57,7 @@ public sealed interface StalenessBound {
         }
     }
 
-    /** Requires the replica to contain this entry. */
+    /** Returns a bound that requires the replica to contain the log entry with this receipt. */
     static StalenessBound seen(Receipt receipt) {
         return new Seen(receipt);
     }

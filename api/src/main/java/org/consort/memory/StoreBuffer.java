@@ -51,7 +51,7 @@ final class StoreBuffer {
         return waiting.cost() + inFlightCost;
     }
 
-    /** Discards the unreleased writes. */
+    /** Discards the buffered writes that have not been released to the log yet. */
     void discard() {
         waiting = new WriteSet();
     }

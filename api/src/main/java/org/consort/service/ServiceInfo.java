@@ -42,7 +42,7 @@ public final class ServiceInfo {
             this.properties = Map.copyOf(properties);
         }
 
-        /** The member. */
+        /** Returns the member that hosts this replica. */
         public MemberId member() {
             return member;
         }

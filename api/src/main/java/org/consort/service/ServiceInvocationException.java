@@ -21,7 +21,7 @@ public final class ServiceInvocationException extends RuntimeException {
         this.type = type;
     }
 
-    /** Name of the class that was thrown. */
+    /** Returns the class name of the exception that the service threw. */
     public String type() {
         return type;
     }

@@ -167,7 +167,7 @@ public final class ByteReader {
         return value;
     }
 
-    /** Reads a 4-byte integer, which must not be negative. */
+    /** Reads a member's ordinal: a 4-byte integer, which must not be negative. */
     public int getOrdinal() {
         int value = getInt();
         check(value >= 0, "a negative ordinal");

@@ -130,7 +130,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** The writer's own buffer, for {@link Frame}. */
+    /** Returns the writer's internal buffer without copying it, for use by {@link Frame}. */
     ByteBuffer bytes() {
         return bytes;
     }

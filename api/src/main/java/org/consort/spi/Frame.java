@@ -24,7 +24,7 @@ public final class Frame {
     private int ranges;
     private int rangeBytes;
 
-    /** Removes all fields and ranges. */
+    /** Empties the frame by removing all its fields and slab ranges. */
     public Frame clear() {
         java.util.Arrays.fill(slabs, 0, ranges, null);
         fields.bytes().clear();
@@ -68,7 +68,7 @@ public final class Frame {
         return this;
     }
 
-    /** Appends names and values; {@link ByteReader#getTexts} reads them. */
+    /** Appends a map of strings to strings; {@link ByteReader#getTexts} reads it. */
     public Frame putTexts(Map<String, String> texts) {
         fields.putTexts(texts);
         return this;
@@ -113,17 +113,17 @@ public final class Frame {
         return ranges;
     }
 
-    /** The slab of a range. */
+    /** Returns the slab that holds the range with the given index. */
     public Slab slab(int range) {
         return slabs[java.util.Objects.checkIndex(range, ranges)];
     }
 
-    /** Offset of a range in its slab. */
+    /** Returns the offset in its slab of the range with the given index. */
     public int offset(int range) {
         return offsets[java.util.Objects.checkIndex(range, ranges)];
     }
 
-    /** Length of a range. */
+    /** Returns the length in bytes of the range with the given index. */
     public int rangeLength(int range) {
         return lengths[java.util.Objects.checkIndex(range, ranges)];
     }

@@ -11,23 +11,23 @@ import org.consort.Provisional;
 public enum MemoryShare {
     /** The replicated state: rows, regions, jars and the checkpoints of services. */
     STATE(24),
-    /** The database's history of writes. */
+    /** The share of the heap for the database's history of writes. */
     HISTORY(3),
     /** Overwritten rows that open snapshots still need. These rows may also use the unused part of {@link #STATE}. */
     SNAPSHOTS(1),
     /** The entries that a protocol keeps for slow members, or that a restart reads from disk. */
     LOG(8),
-    /** The entries that are kept for members that rejoin. */
+    /** The share of the heap for the recent log entries that are kept for members that rejoin. */
     RECENT_LOG(4),
-    /** Large messages that have been received only in part. */
+    /** The share of the heap for large messages that have been received only in part. */
     INCOMING(4),
-    /** Submissions that are not delivered yet. */
+    /** The share of the heap for submitted messages that have not been delivered yet. */
     OUTGOING(2),
-    /** Messages that wait for listeners. */
+    /** The share of the heap for messages that are waiting to be passed to listeners. */
     CALLBACKS(2),
     /** The part of a snapshot that is in transit to a joiner. */
     TRANSFER_WINDOW(1),
-    /** The entries that a joiner gets after its snapshot. */
+    /** The share of the heap for the log entries that a joining node receives after its snapshot. */
     TRANSFER_TAIL(1);
 
     /** The heap that simulations and offline tools assume, so that their results are the same on every machine. */

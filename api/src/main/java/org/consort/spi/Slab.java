@@ -35,7 +35,10 @@ public final class Slab {
         return new Slab(bytes, free);
     }
 
-    /** Wraps memory that the garbage collector frees. */
+    /**
+     * Returns a slab that wraps the buffer. The memory is freed by the garbage collector, not when the slab is
+     * released.
+     */
     public static Slab of(ByteBuffer bytes) {
         return new Slab(bytes, ignored -> {});
     }

@@ -12,10 +12,10 @@ package org.consort.spi;
  */
 public record WireVersion(int major, int minor) {
 
-    /** The version of modules that do not declare one. */
+    /** The wire version that is assumed for a module that does not declare one. */
     public static final WireVersion FIRST = new WireVersion(1, 0);
 
-    /** Checks the numbers. */
+    /** Checks that neither the major nor the minor number is negative. */
     public WireVersion {
         if (major < 0 || minor < 0) {
             throw new IllegalArgumentException(

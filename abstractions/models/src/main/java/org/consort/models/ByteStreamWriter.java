@@ -22,7 +22,10 @@ public final class ByteStreamWriter {
         this.out = out;
     }
 
-    /** Returns the writer for the next few small fields. */
+    /**
+     * Returns the buffer to which the caller appends the next few small fields. If the buffer is full, it is first
+     * written to the stream.
+     */
     public ByteWriter fields() throws IOException {
         if (fields.length() >= BUFFER_BYTES) {
             drain();

@@ -25,7 +25,7 @@ public abstract class ModelRegistry<M extends ModelStateMachine<?>, C extends Mo
      */
     private long visibleIndex = Long.MAX_VALUE;
 
-    /** Creates a registry without a state machine. */
+    /** Creates a registry in which no state machine is registered yet. */
     protected ModelRegistry(C counters) {
         this.counters = counters;
     }

@@ -34,7 +34,7 @@ public abstract class ModelStateMachine<S> implements StateMachine {
     private final AtomicReference<@Nullable S> restored = new AtomicReference<>();
     private boolean serves;
 
-    /** Creates the state machine of one incarnation. */
+    /** Creates the model's state machine for one incarnation of this member. */
     protected ModelStateMachine(StateMachineContext context, ModelCounters counters) {
         this.context = context;
         this.counters = counters;
@@ -93,7 +93,7 @@ public abstract class ModelStateMachine<S> implements StateMachine {
      */
     protected abstract ByteBuffer execute(Entry entry, ByteReader in);
 
-    /** The response to an entry that can't be decoded. */
+    /** Returns the response that the submitter receives for a log entry that can't be decoded. */
     protected abstract ByteBuffer malformed(String why);
 
     /** Called after a request was refused. */

@@ -45,7 +45,7 @@ public final class Names {
         return name;
     }
 
-    /** Appends a name that was checked. Returns the writer. */
+    /** Appends an already validated name as a length byte and ASCII characters. Returns the writer. */
     public static ByteWriter write(ByteWriter out, String name) {
         return out.putByte(name.length()).putRaw(name.getBytes(StandardCharsets.US_ASCII));
     }

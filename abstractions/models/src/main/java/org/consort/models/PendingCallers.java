@@ -29,7 +29,7 @@ public final class PendingCallers<T> {
     /** Creates an empty table. */
     public PendingCallers() {}
 
-    /** Adds a caller, and returns its token. */
+    /** Adds a waiting caller, and returns the new token that identifies it. */
     public long add(T caller) {
         long token = nextToken();
         callers.put(token, caller);

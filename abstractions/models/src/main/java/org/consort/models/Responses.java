@@ -14,7 +14,7 @@ import org.consort.spi.ByteWriter;
  */
 public final class Responses {
 
-    /** The lowest kind that a model may define. */
+    /** The lowest code that a model may use for its own kinds of response. */
     public static final int FIRST_OWN_KIND = 4;
 
     private static final int REJECTED = 0;

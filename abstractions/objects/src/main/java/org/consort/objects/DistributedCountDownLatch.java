@@ -41,7 +41,7 @@ public final class DistributedCountDownLatch {
         return new DistributedCountDownLatch(group, name, count);
     }
 
-    /** Counts down once. */
+    /** Decrements the latch's count by one. */
     public void countDown() {
         table.commit(Transaction.builder().add(table.name(), key, 1));
     }

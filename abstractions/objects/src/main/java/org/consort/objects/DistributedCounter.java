@@ -29,7 +29,7 @@ public final class DistributedCounter {
     private final Table table;
     private final Key key;
 
-    /** The batch that new increments join. */
+    /** The batch that collects new increments, so that they are committed together. */
     private final AtomicReference<Batch> open =
             new AtomicReference<>(new Batch(CompletableFuture.completedFuture(null)));
 
@@ -50,7 +50,7 @@ public final class DistributedCounter {
         this.key = Table.key(name);
     }
 
-    /** Returns the counter of this name. */
+    /** Returns the group's counter with the given name. */
     public static DistributedCounter of(Group group, String name) {
         return new DistributedCounter(group, name);
     }

@@ -40,7 +40,7 @@ import org.consort.database.LockRequest;
  */
 public final class DistributedLock implements Lock {
 
-    /** The locks of the current thread. */
+    /** The distributed locks that the current thread holds. */
     private static final ThreadLocal<Map<Id, Holding>> HELD = ThreadLocal.withInitial(HashMap::new);
 
     private final Table table;

@@ -20,7 +20,7 @@ public final class DistributedReadWriteLock implements ReadWriteLock {
         writeLock = new DistributedLock(group, name, true);
     }
 
-    /** Returns the read-write lock of this name. */
+    /** Returns the group's read-write lock with the given name. */
     public static DistributedReadWriteLock of(Group group, String name) {
         return new DistributedReadWriteLock(group, name);
     }

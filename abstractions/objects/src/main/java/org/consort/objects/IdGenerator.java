@@ -41,7 +41,7 @@ public final class IdGenerator {
         this.key = Table.key(name);
     }
 
-    /** Returns a generator for the sequence of this name. */
+    /** Returns a generator for the group's ID sequence with the given name. */
     public static IdGenerator of(Group group, String name) {
         return new IdGenerator(group, name);
     }

@@ -179,7 +179,7 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return failure.asFailure();
     }
 
-    /** Reads this node's replica. */
+    /** Reads a row from this node's local replica. */
     Optional<Row> get(Key key, Deadline deadline) {
         return session.readLocally(() -> database().get(name, key), deadline);
     }

@@ -58,7 +58,7 @@ public final class Topic<T> {
         return of(group, name, BuiltInCodec.of(group, type));
     }
 
-    /** Returns the topic of this name. */
+    /** Returns the group's topic with the given name. */
     public static <T> Topic<T> of(Group group, String name, Codec<T> codec) {
         return new Topic<>(group, name, codec);
     }

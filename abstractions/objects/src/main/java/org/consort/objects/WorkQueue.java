@@ -70,7 +70,7 @@ public final class WorkQueue<T> {
         return of(group, name, BuiltInCodec.of(group, type));
     }
 
-    /** Returns the queue of this name. */
+    /** Returns the group's work queue with the given name. */
     public static <T> WorkQueue<T> of(Group group, String name, Codec<T> codec) {
         return new WorkQueue<>(group, name, codec);
     }

@@ -26,7 +26,7 @@ public interface ComponentStatus {
         NOTICE,
         /** The component is waiting for something, and the problem may resolve itself. */
         WAITING,
-        /** The operator has to act. */
+        /** There is a problem that requires action by the operator. */
         ERROR
     }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 
-/** The file from which File Install makes a configuration. */
+/** The file from which Apache Felix File Install creates an OSGi configuration. */
 record ConfigurationFile(BundleContext context, Path path) {
 
     /**

@@ -21,7 +21,7 @@ import org.osgi.framework.Constants;
  */
 public record ConfigurationVersion(String pid, Optional<Path> file, Map<String, String> settings) {
 
-    /** Converts the properties of a component or a configuration. */
+    /** Creates a configuration version from the properties of an OSGi component or configuration. */
     public static ConfigurationVersion of(Map<String, ?> properties) {
         Map<String, String> settings = new TreeMap<>();
         properties.forEach((key, value) -> settings.put(key, text(value)));

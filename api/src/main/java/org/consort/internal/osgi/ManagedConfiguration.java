@@ -88,7 +88,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         status = context.registerService(ComponentStatus.class, this, null);
     }
 
-    /** Applies a new version, on the caller's thread. */
+    /** Records the properties as the latest version of the configuration, and applies them on the caller's thread. */
     public void update(Map<String, Object> properties) {
         Arrival next = arrival(ConfigurationVersion.of(properties));
         lock.lock();
@@ -106,7 +106,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         }
     }
 
-    /** Applies the latest version, on the caller's thread. */
+    /** Applies the latest version of the configuration to the component, on the caller's thread. */
     public void apply() {
         lock.lock();
         try {

@@ -12,7 +12,7 @@ import java.util.Optional;
 public enum Role {
     /** May read metrics, health, and the status of groups, but no data. */
     READ,
-    /** May also read and change the data of groups. */
+    /** Has the rights of {@code READ}, and may also read and change the data of groups. */
     WRITE,
     /** May also change the groups themselves, and run commands on members. */
     OPERATE;

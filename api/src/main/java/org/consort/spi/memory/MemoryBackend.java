@@ -34,6 +34,9 @@ public interface MemoryBackend {
      */
     CompletableFuture<?> awaitBarrier(String name, int parties, BarrierParty party);
 
-    /** Creates a future of this group; see {@link org.consort.spi.model.StateMachineContext#future}. */
+    /**
+     * Creates a future that belongs to this memory's group; see
+     * {@link org.consort.spi.model.StateMachineContext#future}.
+     */
     CompletableFuture<?> future();
 }

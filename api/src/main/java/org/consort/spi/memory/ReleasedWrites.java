@@ -8,11 +8,11 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface ReleasedWrites {
 
-    /** The outcome of the entry. */
+    /** The outcome of the log entry that contains these writes. */
     enum Fate {
         /** The outcome is not known yet. */
         OPEN,
-        /** This member's replica contains the entry. */
+        /** The log entry has been applied to this member's replica. */
         APPLIED,
         /** The entry has had no effect and never will. The session keeps its writes. */
         RETURNED,

@@ -18,13 +18,13 @@ public interface Entry {
      */
     long index();
 
-    /** The epoch that ordered it. */
+    /** Returns the epoch in which this entry was ordered. */
     long epoch();
 
-    /** The member that submitted it. */
+    /** Returns the member that submitted this entry. */
     MemberId sender();
 
-    /** The sender's ordinal in the group. */
+    /** Returns the ordinal that the group gave the sender when it joined. This is not the sender's rank in the view. */
     int ordinal();
 
     /** Returns true if this member submitted the entry. */

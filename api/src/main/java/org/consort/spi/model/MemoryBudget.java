@@ -17,7 +17,7 @@ public interface MemoryBudget {
     /** The budget of a model that runs without a host. */
     MemoryBudget NOMINAL = new MemoryBudget() {};
 
-    /** The maximum heap of this node. */
+    /** Returns the maximum size of this node's heap, in bytes. */
     default long heapBytes() {
         return MemoryShare.NOMINAL_HEAP_BYTES;
     }

@@ -15,7 +15,7 @@ public final class WatchCursor {
     public abstract static class Owner {
         private final WatchCursor cursor;
 
-        /** Creates a watch whose cursor is at this position. */
+        /** Creates a watch whose cursor starts at the given log position. */
         protected Owner(long position) {
             cursor = new WatchCursor(position);
         }
@@ -39,7 +39,7 @@ public final class WatchCursor {
         return watch.cursor;
     }
 
-    /** Returns the position, or {@link #NOT_STARTED}. */
+    /** Returns the log position up to which the watch's listener has been notified, or {@link #NOT_STARTED}. */
     public long position() {
         return Math.max(followed.get(), own.get());
     }

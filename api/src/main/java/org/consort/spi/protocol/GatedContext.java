@@ -26,7 +26,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     private boolean out;
     private String why = "";
 
-    /** Wraps a context. The wrapper starts open. */
+    /** Wraps a context. The wrapper forwards all calls until it is shut. */
     public GatedContext(ProtocolContext context) {
         this(context, block -> {});
     }
@@ -42,7 +42,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
         return shut;
     }
 
-    /** Stops all deliveries. Call this from {@link Protocol#stop}. */
+    /** Stops forwarding deliveries to the wrapped context. Call this from {@link Protocol#stop}. */
     public void shut() {
         shut = true;
     }

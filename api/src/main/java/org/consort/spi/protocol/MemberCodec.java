@@ -18,7 +18,7 @@ import org.consort.spi.MalformedException;
 @Provisional
 public final class MemberCodec {
 
-    /** Minimum size of a member, in bytes. */
+    /** The minimum size of an encoded member, in bytes. */
     public static final int MIN_BYTES = 24;
 
     private MemberCodec() {}
@@ -45,7 +45,7 @@ public final class MemberCodec {
         return members;
     }
 
-    /** Appends a member. */
+    /** Appends a member's ordinal, ID, addresses and properties to the frame. */
     public static void write(Frame frame, Member member) {
         frame.putInt(member.ordinal())
                 .putId(member.id())

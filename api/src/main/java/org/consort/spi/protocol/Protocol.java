@@ -166,7 +166,10 @@ public interface Protocol {
         return UndeliveredTail.NONE;
     }
 
-    /** Releases all slabs. This is the last call. */
+    /**
+     * Releases all slabs (reference-counted buffers) that the protocol holds. No method of the protocol is called
+     * afterwards.
+     */
     void close();
 
     /**

@@ -12,7 +12,7 @@ import org.consort.spi.WireVersion;
  */
 public interface ProtocolFactory {
 
-    /** The type, for example {@code ring}. */
+    /** Returns the name of the protocol type that this factory creates, for example {@code ring}. */
     String type();
 
     /**

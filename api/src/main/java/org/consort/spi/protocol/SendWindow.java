@@ -80,7 +80,7 @@ public final class SendWindow {
     private long timedOffset = NONE;
     private long timedNanos;
 
-    // The statistics of the current measurement interval.
+    // The following fields hold the statistics of the current measurement interval.
     private final Map<Integer, long[]> bytesByOrigin = new HashMap<>();
     private long beganNanos = NONE;
     private long shortestNanos = NONE;

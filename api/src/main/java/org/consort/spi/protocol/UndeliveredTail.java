@@ -20,7 +20,7 @@ public record UndeliveredTail(List<Long> progress, List<Entry> entries) {
     /** An empty tail. */
     public static final UndeliveredTail NONE = new UndeliveredTail(List.of(), List.of());
 
-    /** A block or a view. */
+    /** An element of the undelivered tail: either a block of messages or a view. */
     public sealed interface Entry {
         /** Returns the number of log indexes that this entry occupies. */
         default int indexes() {
@@ -33,7 +33,7 @@ public record UndeliveredTail(List<Long> progress, List<Entry> entries) {
         }
     }
 
-    /** A block. */
+    /** An element of the undelivered tail that is a block of messages. */
     public record Ordered(Block block) implements Entry {}
 
     /** A view. Blocks after it may come from members that are not in earlier views. */

@@ -17,7 +17,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface ReplicationContext {
 
-    /** This member. */
+    /** Returns the ID of the local member. */
     MemberId self();
 
     /**

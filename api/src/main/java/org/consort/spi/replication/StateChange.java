@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
  */
 public record StateChange(boolean whole, ByteBuffer bytes) {
 
-    /** Nothing changed. */
+    /** The change that leaves the service's state as it is. */
     public static final StateChange NONE =
             new StateChange(false, ByteBuffer.allocate(0).asReadOnlyBuffer());
 

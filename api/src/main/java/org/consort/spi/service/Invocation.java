@@ -29,12 +29,12 @@ public final class Invocation {
         return service;
     }
 
-    /** The method of its interface. */
+    /** Returns the method of the service's interface that is called. */
     public ServiceMethod method() {
         return method;
     }
 
-    /** The arguments, in order; they may be null. */
+    /** Returns the arguments of the call, in order. An argument may be null. */
     public List<@Nullable Object> arguments() {
         return Arrays.asList(arguments.clone());
     }

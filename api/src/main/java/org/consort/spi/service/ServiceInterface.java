@@ -126,7 +126,7 @@ public final class ServiceInterface {
                 .collect(Collectors.joining(",", method.getName() + "(", ")"));
     }
 
-    /** The methods, in the order of their signatures. */
+    /** Returns the interface's methods, sorted by signature. */
     public Collection<ServiceMethod> methods() {
         return methods.values();
     }

@@ -20,13 +20,13 @@ public interface Channel {
     /** Maximum size of the content of a {@link #crashReport}, in bytes. */
     int REPORT_LIMIT_BYTES = 2 * 1024;
 
-    /** The outcome of an offered frame. */
+    /** The outcome of an attempt to send a frame on the channel. */
     enum Offer {
         /** Accepted. The frame may still be lost, and then the link goes down. */
         ACCEPTED,
         /** The link's queue is full; {@link ChannelHandler#writable} is called when there is room. */
         BUSY,
-        /** There is no link to that member now. */
+        /** There is currently no link to the destination member. */
         UNREACHABLE,
         /** The channel is closed. */
         CLOSED

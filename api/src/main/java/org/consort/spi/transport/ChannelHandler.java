@@ -82,7 +82,7 @@ public interface ChannelHandler {
         SAME_NAME,
         /** The process at this address uses an incompatible wire version, or is not a Consort node. */
         INCOMPATIBLE,
-        /** This is the address of this node. */
+        /** The address that was dialled belongs to this node itself. */
         SELF,
         /**
          * A node of the group answered, but it has a different security level, or one of the two nodes does not trust

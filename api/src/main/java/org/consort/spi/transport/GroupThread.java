@@ -14,7 +14,7 @@ public interface GroupThread {
      */
     void execute(Runnable task);
 
-    /** True if the caller is on this thread. */
+    /** Returns true if the calling thread is this group thread. */
     boolean isCurrent();
 
     /**

@@ -22,7 +22,7 @@ public interface LinkAuthenticator {
     /** Maximum size of a token, in bytes. A transport allocates no memory for a longer one. */
     int TOKEN_LIMIT = 8 * 1024;
 
-    /** Starts an exchange on the dialling side. */
+    /** Starts an authentication exchange on the side that opens the connection. */
     Dialled dial();
 
     /**
@@ -37,7 +37,7 @@ public interface LinkAuthenticator {
     @ProviderType
     interface Dialled {
 
-        /** The token that is sent with the handshake. */
+        /** Returns the dialling side's first authentication token, which is sent with the handshake. */
         byte[] opening();
 
         /**

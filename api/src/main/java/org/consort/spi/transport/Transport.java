@@ -10,7 +10,7 @@ import org.consort.Statistics;
  */
 public interface Transport extends AutoCloseable {
 
-    /** The type, for example {@code tcp}. */
+    /** Returns the name of the transport's type, for example {@code tcp}. */
     String type();
 
     /** The address at which others can dial this node, in this transport's format. */

@@ -8,7 +8,7 @@ import org.consort.spi.Settings;
  */
 public interface TransportFactory {
 
-    /** The type, for example {@code tcp}. */
+    /** Returns the name of the transport type that this factory creates, for example {@code tcp}. */
     String type();
 
     /**

@@ -9,7 +9,7 @@ import java.util.concurrent.ArrayBlockingQueue;
  */
 final class DeliveryGaps {
 
-    /** Shorter gaps are normal and are not recorded. */
+    /** The shortest gap between deliveries that is recorded. Shorter gaps are normal. */
     private static final long NOTEWORTHY_NANOS = 1_000_000;
 
     private static final int MOST = 10_000;

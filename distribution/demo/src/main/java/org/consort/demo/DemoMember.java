@@ -58,7 +58,7 @@ public final class DemoMember implements GroupListener {
     private final BundleContext context;
     private volatile boolean stays;
 
-    /** Connects to the driver, and listens to the group. */
+    /** Connects to the demo's driver process, and registers as a listener of the group. */
     @Activate
     public DemoMember(BundleContext context, @Reference Group group, Map<String, Object> settings) throws IOException {
         this.context = context;

@@ -25,7 +25,7 @@ public final class DriverConnection implements AutoCloseable {
     private final SocketChannel channel;
     private final BlockingQueue<String> outgoing = new LinkedBlockingQueue<>();
 
-    /** Uses an open channel. */
+    /** Creates a connection over a socket channel that is already open. */
     public DriverConnection(SocketChannel channel) {
         this.channel = channel;
     }

@@ -98,7 +98,7 @@ final class TextState implements InlineHandler {
         return lines.containsKey(number);
     }
 
-    /** The numbers of all lines that the text has. */
+    /** Returns the line numbers of all lines that this copy of the text contains. */
     BitSet numbers() {
         BitSet numbers = new BitSet();
         lines.keySet().forEach(numbers::set);

@@ -30,7 +30,7 @@ class AddonsTest {
 
     /** The few core files that are allowed to mention an add-on. None of them depends on the add-on. */
     private static final Set<String> EXCEPTIONS = Set.of(
-            // These list the reserved tables, which every member has.
+            // These files list the names of the reserved tables, which every member has.
             "SecretTables.java",
             "ClientDatabase.java",
             // These remove the bundles and configurations of features before the OSGi framework starts.

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that each rule catches a planted violation. */
+/** Checks that each architecture rule detects a deliberately inserted violation. */
 class PlantedViolationsTest {
 
     @ParameterizedTest

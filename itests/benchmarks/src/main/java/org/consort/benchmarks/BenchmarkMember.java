@@ -116,7 +116,7 @@ final class BenchmarkMember {
 
     private void measure(long from) {
         long until = from + plan.measuredNanos();
-        // Called once before the measurement, to load classes.
+        // This extra call loads the classes that it needs before the measurement begins.
         count();
         Await.sleepUntil(from);
         meter.latencies().measure(true);

@@ -26,7 +26,7 @@ record CompilerLoad(Map<Path, Long> nanosByThread) {
             try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
                 threads.forEach(thread -> read(thread, nanos));
             } catch (IOException endedOrNotLinux) {
-                // The process contributes no threads.
+                // Skip the process, because it has ended or this system is not Linux.
             }
         }
         return new CompilerLoad(nanos);
@@ -45,7 +45,7 @@ record CompilerLoad(Map<Path, Long> nanosByThread) {
         }
     }
 
-    /** Returns true if any compiler thread was found. */
+    /** Returns true if any JIT compiler thread was found. */
     boolean isKnown() {
         return !nanosByThread.isEmpty();
     }

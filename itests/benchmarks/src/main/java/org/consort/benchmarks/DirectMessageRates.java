@@ -55,7 +55,7 @@ public final class DirectMessageRates {
 
     private DirectMessageRates() {}
 
-    /** Prints a line for each workload and variant. */
+    /** Runs the benchmark, and prints one line of results for each workload and variant. */
     public static void main(String[] arguments) throws Exception {
         ProcessCluster both = ProcessCluster.onLoopback();
         File errors = Files.createTempFile("consort-direct", ".log").toFile();

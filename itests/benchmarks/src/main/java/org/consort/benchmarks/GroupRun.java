@@ -107,7 +107,7 @@ final class GroupRun {
     private ResultLine measure(MemberProcesses members, long from) throws IOException, InterruptedException {
         List<ProcessHandle> processes = members.processes();
         members.sendToAll("MEASURE " + from);
-        // Called once before the measurement, to load classes.
+        // This extra call loads the classes that it needs before the measurement begins.
         CpuLoad.now(processes);
         Await.sleepUntil(from);
         CpuLoad before = CpuLoad.now(processes);

@@ -65,7 +65,7 @@ public final class LargeJoin {
         this.words = words;
     }
 
-    /** Prints a line for each join. */
+    /** Runs the benchmark, and prints one line of results for each measured join. */
     public static void main(String[] arguments) throws Exception {
         measure(List.of(arguments), WARM_UP_NANOS, JOINS);
     }

@@ -30,7 +30,7 @@ interface LargeState {
         };
     }
 
-    /** Writes the whole state. */
+    /** Fills the state with data, up to its full size. */
     void fill();
 
     /** Writes a small part, selected by the number, and waits for the write to complete. */

@@ -20,7 +20,7 @@ final class Latencies {
         return new Histogram(MAX_NANOS, 3);
     }
 
-    /** Starts a new measurement, or stops the current measurement. */
+    /** Starts a new measurement if {@code count} is true, and otherwise stops the current measurement. */
     void measure(boolean count) {
         if (count) {
             measured.reset();

@@ -51,7 +51,7 @@ final class LogMap implements ReplicatedMap {
         return written::get;
     }
 
-    /** Applies deliveries to the rows. */
+    /** One member's copy of the map, which applies the delivered messages to its rows. */
     static final class Replica implements ProductAdapter.Sink {
 
         private final int self;

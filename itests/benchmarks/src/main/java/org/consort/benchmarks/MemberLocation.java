@@ -43,7 +43,7 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
         return basePort + member * PORTS + slot;
     }
 
-    /** Returns this member's port for a slot. */
+    /** Returns one of the ports that are reserved for this member. The slot selects which port. */
     int port(int slot) {
         return port(index, slot);
     }
@@ -74,7 +74,7 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
         Await.until(Duration.ofSeconds(120), Duration.ofMillis(4L * members), what, condition);
     }
 
-    /** Lets the next member start. */
+    /** Lets the next member start, by creating the file that it waits for. */
     void passTurn() throws IOException {
         Files.createFile(turn(index));
     }

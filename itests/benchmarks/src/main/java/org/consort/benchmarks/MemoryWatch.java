@@ -30,7 +30,7 @@ final class MemoryWatch {
                 .sum();
     }
 
-    /** Samples at each interval until the given time. */
+    /** Samples the memory usage at the given interval, from {@code fromNanos} until {@code untilNanos}. */
     void watch(long fromNanos, long untilNanos, long intervalNanos) {
         for (long at = fromNanos; at <= untilNanos; at += intervalNanos) {
             Await.sleepUntil(at);

@@ -127,7 +127,7 @@ public final class ObjectThroughput {
         return total;
     }
 
-    /** One member and its callers. */
+    /** One member process of the benchmark, with the threads that generate its load. */
     public static final class Member {
 
         private final LongAdder done = new LongAdder();

@@ -55,7 +55,7 @@ final class OrderCheck {
         return count;
     }
 
-    /** The number of gaps and reorderings. */
+    /** Returns how many times messages were skipped or arrived out of order. */
     long misplaced() {
         return misplaced;
     }

@@ -87,7 +87,7 @@ interface ProductAdapter extends AutoCloseable {
         void deliver(byte[] buffer, int offset, int length);
     }
 
-    /** Joins a group. */
+    /** Creates the adapter of a product by joining a group. */
     @FunctionalInterface
     interface Factory {
 

@@ -136,18 +136,18 @@ final class ResultsPage {
         DURABLE,
         /** Runs in which the members send at a fixed rate. */
         PACED,
-        /** Runs with a group size other than three. */
+        /** Benchmark runs with a group size other than three. */
         SCALED,
 
-        /** Runs over links with delay and packet loss. */
+        /** Benchmark runs over links with delay and packet loss. */
         LOSSY,
         /** Runs at a fixed message rate over links with delay and packet loss. */
         LOSSY_PACED,
-        /** Runs over links that are limited to 100 Mbit/s. */
+        /** Benchmark runs over links that are limited to 100 Mbit/s. */
         LINK,
         /** Runs over links that are limited to a bandwidth other than 100 Mbit/s. */
         OTHER_LINK,
-        /** Runs that measure idle nodes. */
+        /** Benchmark runs that measure idle nodes. */
         IDLE,
         /** Runs in which a member is paused or cut off from the network, in a group of any size. */
         SILENCE;

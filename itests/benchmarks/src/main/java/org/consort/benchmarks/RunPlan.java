@@ -137,7 +137,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         return options.number("meas", 10_000) * 1_000_000;
     }
 
-    /** The interval of memory samples; 0 disables them. */
+    /** Returns the interval between samples of the memory usage, or 0 if sampling is disabled. */
     long memoryNanos() {
         return options.number("memory", 0) * 1_000_000_000;
     }

@@ -79,7 +79,7 @@ final class ZooKeeperAdapter implements ProductAdapter {
         client.close();
     }
 
-    /** The server that ZooKeeper's own command line starts. */
+    /** Runs ZooKeeper's standard server, which its own command line also starts, from a given configuration. */
     private static final class Server extends QuorumPeerMain {
 
         void serve(QuorumPeerConfig config) {

@@ -35,7 +35,7 @@ final class ZooKeeperMap implements ReplicatedMap {
             try {
                 client.create(root, new byte[0], Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             } catch (KeeperException.NodeExistsException another) {
-                // Another member has created it.
+                // Another member has already created this root node.
             }
         }
     }

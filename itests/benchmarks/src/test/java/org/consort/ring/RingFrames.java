@@ -64,7 +64,7 @@ public class RingFrames {
         }
     }
 
-    /** The complete processing of a frame. */
+    /** Measures the complete processing of a frame: encoding its blocks, decoding them, and delivering them. */
     @Benchmark
     @OperationsPerInvocation(BLOCKS)
     public long blocks() {

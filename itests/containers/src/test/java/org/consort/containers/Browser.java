@@ -93,7 +93,7 @@ final class Browser implements AutoCloseable {
         try {
             return driver.findElement(By.cssSelector(selector)).getText();
         } catch (NoSuchElementException | StaleElementReferenceException e) {
-            // The page is redrawn each second.
+            // The element may be missing or stale, because the page is redrawn each second.
             return "";
         }
     }

@@ -61,7 +61,7 @@ final class ContainerGroup implements AutoCloseable {
         return containers.size();
     }
 
-    /** Updates a bundle from a jar. */
+    /** Updates the named bundle from a jar, in the container with the given number. */
     void update(int number, String name, Path from) throws IOException, BundleException {
         get(number).update(name, from);
     }

@@ -39,7 +39,7 @@ record DocumentedSession(Path folder, Path programs) {
     /** A command and its expected output, which is empty if the output does not matter. */
     private record Step(String command, List<String> expected) {}
 
-    /** Runs all commands of the page. */
+    /** Runs all commands that the given documentation page shows. */
     void follow(String page, UnaryOperator<String> adapted) throws Exception {
         List<Step> steps = steps(adapted.apply(Files.readString(Path.of("../..").resolve(page))));
         assertTrue(steps.size() > 5, steps.toString());

@@ -159,7 +159,7 @@ final class EmbeddedContainer implements AutoCloseable {
         return framework.getBundleContext().getService(found.iterator().next());
     }
 
-    /** Registers a service under several JDK types. */
+    /** Registers an OSGi service under several interfaces or classes that belong to the JDK. */
     ServiceRegistration<?> register(List<Class<?>> types, Object object, Map<String, Object> properties) {
         return framework
                 .getBundleContext()
@@ -169,7 +169,7 @@ final class EmbeddedContainer implements AutoCloseable {
                         FrameworkUtil.asDictionary(properties));
     }
 
-    /** Registers a service under a JDK type. */
+    /** Registers an OSGi service under an interface or class that belongs to the JDK. */
     <T> ServiceRegistration<T> register(Class<T> type, T object, Map<String, Object> properties) {
         return framework.getBundleContext().registerService(type, object, FrameworkUtil.asDictionary(properties));
     }

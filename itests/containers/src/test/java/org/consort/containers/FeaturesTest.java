@@ -57,7 +57,7 @@ class FeaturesTest {
 
     private FeatureGroup group;
 
-    /** The members, oldest first. */
+    /** The group's three members, in the order in which they joined. */
     private FeatureNode oldest;
 
     private FeatureNode middle;

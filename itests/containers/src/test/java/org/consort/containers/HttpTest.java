@@ -112,7 +112,7 @@ class HttpTest extends ContainerFixture {
         assertEquals(first, submit(1, "order-1", "two chairs"));
         submit(1, "end", "that is all");
         assertEquals(List.of("order-1", "end"), messagesUntil(2, "end"));
-        // This node has neither a replica nor the interface.
+        // The call succeeds at a node that has neither a replica of the service nor the service's interface.
         assertEquals(added, ask(new Curl("POST", servers.get(2) + call, "[\"tea\"]")));
         String page = servers.get(2) + GROUPS + "/services/notes/page";
         assertTrue(ask(new Curl("POST", page, "[0, 10]")).contains("\"result\":[\"tea\"]"));

@@ -100,7 +100,7 @@ class LargeServiceTest {
         private volatile int executed;
 
         @Override
-        @SuppressWarnings("NonAtomicVolatileUpdate") // Calls never overlap.
+        @SuppressWarnings("NonAtomicVolatileUpdate") // The non-atomic increment is safe, because calls never overlap.
         public void add(byte[] block) {
             executed++;
             blocks.add(block);

@@ -55,7 +55,7 @@ class ProbeTest extends ContainerFixture {
         TestHome home = singleHome();
         int port = TestHome.freePort();
         home.configure("org.consort.http", "port = " + port);
-        // An editor may leave a space after the name.
+        // The group's name has a trailing space, which a text editor may leave in the file.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
         home.run("start", "--wait", "0");
         Await.until("an answer", () -> status(port, "live") == 200, home::log);

@@ -25,7 +25,7 @@ class ProcessesTest extends ContainerFixture {
     void start_waits_for_the_group_and_status_reports_whether_the_container_is_running() throws Exception {
         TestHome home = make("a").get(0);
 
-        // An editor may leave a space after the name.
+        // The group's name has a trailing space, which a text editor may leave in the file.
         home.configure("org.consort.group-" + TestHome.GROUP, "name = " + TestHome.GROUP + " ");
         home.run("status").expect(1).prints("not running");
         // The launcher itself uses a different garbage collector, which must not conflict with this option.

@@ -58,7 +58,7 @@ class RandomDeploymentsTest {
     private FeatureGroup group;
     private NodeFaults faults;
 
-    /** The result that a submitter received. */
+    /** The result of a deployment, as reported to the client that submitted it. */
     private enum Answer {
         COMMITTED,
         ROLLED_BACK,

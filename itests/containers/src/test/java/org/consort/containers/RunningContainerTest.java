@@ -39,7 +39,7 @@ class RunningContainerTest {
     }
 
     @Test
-    @Order(1) // Runs first, because it expects the initial stack.
+    @Order(1) // This test must run first, because it expects the group's initial protocol stack.
     void shell_commands_show_the_groups_state_and_submit_a_message() throws Exception {
         home.run("shell", "group", "list").expect(0).prints(TestHome.GROUP).prints("ACTIVE");
         home.run("shell", "group members --json").expect(0).prints("\"name\":\"a\"");

@@ -113,7 +113,7 @@ class SlowClientsTest {
                 "");
     }
 
-    /** Reads a response up to this text. */
+    /** Reads from the socket until the response contains the text {@code end}. */
     private static String readUntil(Socket socket, String end) throws IOException {
         // This timeout is shorter than the server's idle timeout for connections.
         socket.setSoTimeout(20_000);

@@ -24,7 +24,7 @@ final class InProcessLink {
     private final MemberId peer;
     private final String address;
 
-    /** The other end, while the link is up. */
+    /** The channel at the other end of the link, or null while the link is not up. */
     private @Nullable InProcessChannel to;
 
     /**

@@ -28,7 +28,7 @@ public final class Await {
         }
     }
 
-    /** Waits for a condition that is cheap to check. */
+    /** Waits until a condition is true. The condition is polled every 5 ms, so it should be cheap to check. */
     public static void until(String what, Callable<Boolean> condition) {
         until(LONG, what, condition);
     }

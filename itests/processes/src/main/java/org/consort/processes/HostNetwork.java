@@ -69,7 +69,7 @@ public final class HostNetwork {
         return name + "-" + host;
     }
 
-    // ---- power
+    // ---- powering hosts off and on
 
     /**
      * Simulates a power failure: kills all processes on the host and removes it. The host is disconnected first, so the
@@ -100,7 +100,7 @@ public final class HostNetwork {
                 """.formatted(namespace(host), switches, host, address(host)));
     }
 
-    // ---- cables
+    // ---- faults of the network links
 
     public void disconnect(int host) throws IOException, InterruptedException {
         run("ip -n %s link set host%d down".formatted(switches, host));

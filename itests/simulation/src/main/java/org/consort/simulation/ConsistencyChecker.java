@@ -43,7 +43,7 @@ final class ConsistencyChecker implements StateMachine {
      */
     private static final int TIMEOUT_QUESTIONS_AFTER_RESTORE = 140;
 
-    /** Creates the model. */
+    /** Creates the consistency checker's model, which is named "census". */
     record Factory() implements ModelFactory {
         @Override
         public String name() {

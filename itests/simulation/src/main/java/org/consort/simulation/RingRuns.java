@@ -139,7 +139,7 @@ public enum RingRuns implements Runs {
         return level.trace(schedules.apply(seed), lines);
     }
 
-    /** Runs a schedule on whole nodes. */
+    /** Runs a fault schedule on complete simulated nodes, as opposed to bare protocol instances. */
     public static SimResult whole(Schedule schedule) {
         return Levels.WHOLE.run(schedule);
     }

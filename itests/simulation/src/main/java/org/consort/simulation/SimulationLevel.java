@@ -16,7 +16,7 @@ interface SimulationLevel {
     /** Runs a schedule once and keeps this many lines of the trace. */
     SimResult trace(Schedule schedule, int lines);
 
-    /** Runs bare protocol instances on the simulator's minimal host. */
+    /** Runs only the protocol instances, on the simulator's minimal host instead of in complete nodes. */
     record Bare(TestedProtocol protocol) implements SimulationLevel {
         @Override
         public SimResult run(Schedule schedule) {

@@ -240,7 +240,7 @@ final class BankClient {
         });
     }
 
-    /** Locks a vault for a short while. */
+    /** Requests an exclusive lock with a short lease on a randomly chosen vault key. */
     private void lock(Database database) {
         Key vault = Key.of("vault" + random.below(VAULTS));
         LockRequest request = LockRequest.exclusive(TABLE, vault)

@@ -6,7 +6,7 @@ import org.consort.spi.model.StateMachineContext;
 
 /** Bugs that tests plant in the database to verify that the checkers detect them. */
 enum BankFlaw {
-    /** No flaw. */
+    /** The correct implementation, without a planted bug. */
     NONE,
     /** A write under a lock is accepted even after the lock has passed to another owner. */
     TAKES_STALE_TOKENS,

@@ -54,7 +54,7 @@ class BarrierLossTest {
             assertEquals(PARTIES, workload.parties.size());
             Set<MemberId> alive = result.history().alive();
             if (workload.parties.keySet().stream().map(Group::self).allMatch(alive::contains)) {
-                // The simulator has skipped the crash.
+                // All parties are alive, so the simulator has skipped the crash and there is nothing to check.
                 return;
             }
             workload.parties.forEach((group, party) -> {

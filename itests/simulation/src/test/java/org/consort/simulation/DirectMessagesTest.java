@@ -75,7 +75,7 @@ class DirectMessagesTest {
         QuorumRuns.GUARDED.run(seed, new DirectMessagesWorkload(seed)).orThrow("DirectMessagesTest, seed " + seed);
     }
 
-    /** The contract of {@link Messenger}. */
+    /** Scripted tests of the contract of {@link Messenger}. */
     @Nested
     class Scripted extends Scenarios {
 

@@ -55,7 +55,7 @@ class DiscoveryTest extends Scenarios {
         Random random = new Random(seed);
         replaceCluster();
         cluster.settings = cluster.settings.seeds("dns:all:1").with("bootstrap.quorum", String.valueOf(quorum));
-        // A bootstrap delay would hide the race.
+        // Disable the bootstrap delay, because it would hide the race between the starting nodes.
         cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
         Map<String, Long> known = new HashMap<>();
         cluster.site.setNameServer(node -> {

@@ -61,7 +61,7 @@ final class DurableScenario implements Application {
     /** The nodes that are configured with the transport {@code tls} from their next start on. */
     final Set<String> tlsNodes = new HashSet<>();
 
-    /** The outcomes of the forced changes so far. */
+    /** The outcomes of the requests so far to force the group to continue. */
     final List<Outcome<?>> forced = new ArrayList<>();
 
     private final List<Schedule.Timed> faults = new ArrayList<>();
@@ -132,7 +132,7 @@ final class DurableScenario implements Application {
         return done;
     }
 
-    /** Runs assertions at a node. */
+    /** Appends a step to the scenario that runs the assertions at the given node. */
     DurableScenario check(String node, Consumer<Process> assertions) {
         steps.add(new Step(nowMillis, node, group -> assertions.accept(processes.get(node))));
         return pause(10);

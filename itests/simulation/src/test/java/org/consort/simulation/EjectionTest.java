@@ -74,7 +74,7 @@ class EjectionTest {
         }
     }
 
-    /** Scripted tests of members that a model ejects. */
+    /** Scripted tests in which a model ejects members from the group. */
     @Nested
     class Scripted extends Scenarios {
 

@@ -13,7 +13,7 @@ import org.consort.testkit.abstraction.OrderedEntry;
 
 /** Bugs that tests plant in equilibrium agreement to verify that the checkers detect them. */
 enum EquilibriumFlaw {
-    /** No flaw. */
+    /** The correct implementation, without a planted bug. */
     NONE,
     /** A report from one member is treated as if every member had sent it. */
     LEARNS_FROM_ONE,

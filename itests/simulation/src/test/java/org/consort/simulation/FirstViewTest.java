@@ -39,7 +39,7 @@ class FirstViewTest {
     private static List<String> bootstrap(ProtocolFactory protocol) {
         List<String> events = new ArrayList<>();
         try (SimSite site = new SimSite(1, List.of(protocol), List.of())) {
-            // A real clock does not begin at zero.
+            // Advance the simulated clock first, because a real clock does not begin at zero.
             site.clock().runUntil(60_000 * VirtualClock.MILLI);
             SimMachine a = site.machine("a");
             a.start(GroupSettings.named("orders")

@@ -557,7 +557,7 @@ class GroupIdentityTest extends Scenarios {
             Random random = new Random(seed);
             replaceCluster();
             cluster.seeds();
-            // A bootstrap delay would hide the race.
+            // Disable the bootstrap delay, because it would hide the race between the starting nodes.
             cluster.settings = cluster.settings.with("bootstrap.delay.ms", "0");
             List<String> names = List.of("a", "b", "c");
             for (String name : names) {

@@ -29,7 +29,7 @@ class HealedPartitionTest {
     private static final long CUT_MILLIS = 2_000;
     private static final long HEALED_MILLIS = 1_000 + CUT_MILLIS;
 
-    /** This is what happens when a network switch restarts. */
+    /** All links are cut at the same time, as when a network switch restarts. */
     @Test
     void survivors_continue_if_a_machine_fails_after_all_links_were_cut() {
         for (long seed = 1; seed <= Seeds.scaled(250); seed++) {

@@ -118,7 +118,7 @@ final class HistoryModel implements StateMachine {
 
     /** Data that is written to a snapshot before the state. */
     Snapshot prefix = out -> {};
-    /** Makes {@link #snapshot} throw an error. */
+    /** True if {@link #snapshot} throws a {@code NoClassDefFoundError}. */
     boolean lacksClass;
 
     private final NodeModel node;

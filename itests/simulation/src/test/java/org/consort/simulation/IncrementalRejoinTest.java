@@ -43,7 +43,7 @@ class IncrementalRejoinTest {
 
     private static final Schedule.Load LOAD = new Schedule.Load(2_500, 20_000, 100, 0.8);
 
-    /** Counts the transfers of a run. */
+    /** Counts the state transfers in a simulation run, from the statistics of all members. */
     private static final class Transfers implements Application {
         final List<Group> groups = new ArrayList<>();
 
@@ -214,7 +214,7 @@ class IncrementalRejoinTest {
         }
 
         @Test
-        void a_node_that_was_catching_up_continues_the_group_when_all_members_have_died() {
+        void restarted_members_recover_the_state_from_a_node_that_was_catching_up_when_they_all_died() {
             cluster.keepsFiles = true;
             start(true);
             catchUpWithoutAdmission();

@@ -34,16 +34,16 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
     /** Writes a value. In plain mode, the write is published only by a later release. */
     record Write(int variable, long value) implements Step {}
 
-    /** Reads into a register. */
+    /** Reads a shared variable into a register. */
     record Read(int variable, int register) implements Step {}
 
     /** Writes the value of a register plus one, in the program's mode, and waits for the acknowledgement. */
     record Increment(int variable, int register) implements Step {}
 
-    /** Adds one atomically, and waits for the acknowledgement. */
+    /** Increments a shared variable atomically, and waits for the acknowledgement. */
     record Add(int variable) implements Step {}
 
-    /** Publishes the thread's plain writes. */
+    /** Makes the thread's earlier writes in plain mode visible to the other threads. */
     record Release() implements Step {}
 
     /** Waits until the thread's writes are acknowledged, and then sends a signal. */
@@ -55,7 +55,7 @@ record Litmus(String name, Mode mode, List<List<Step>> threads, Predicate<long[]
     /** Reads the latest value with a volatile read, regardless of the program's mode. */
     record Final(int variable, int register) implements Step {}
 
-    /** Returns all programs, in all modes. */
+    /** Returns every litmus test program in every access mode. */
     static List<Litmus> all() {
         return java.util.Arrays.stream(Mode.values())
                 .flatMap(mode -> List.of(

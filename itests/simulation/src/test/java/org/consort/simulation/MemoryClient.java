@@ -75,7 +75,7 @@ final class MemoryClient {
         try {
             act(memory, session.orElseThrow());
         } catch (ConsortException e) {
-            // The model is being updated.
+            // Skip this step, because the model is unavailable while it is being updated.
             return;
         }
     }

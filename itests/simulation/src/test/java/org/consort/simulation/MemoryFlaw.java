@@ -10,7 +10,7 @@ import org.consort.spi.model.StateMachineContext;
 
 /** Bugs that tests plant in the shared memory to verify that the checkers detect them. */
 enum MemoryFlaw {
-    /** No flaw. */
+    /** The correct implementation, without a planted bug. */
     NONE,
     /** Volatile reads return the member's local state, which may be stale. */
     READS_WHAT_IT_HAS,

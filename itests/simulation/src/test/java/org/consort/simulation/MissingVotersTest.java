@@ -100,7 +100,7 @@ class MissingVotersTest {
                 .run();
     }
 
-    /** The scenario also compacts its logs continuously. */
+    /** The nodes also compact their logs continuously during this test. */
     @Test
     void stack_change_with_healthy_disks_reports_no_missing_voter() {
         List<String> warnings = new ArrayList<>();

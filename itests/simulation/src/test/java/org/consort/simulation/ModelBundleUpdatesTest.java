@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A model's bundle is updated while its group runs. */
+/** Tests updating a model's bundle while the group keeps running. */
 class ModelBundleUpdatesTest extends Scenarios {
 
     private boolean take(String name) {

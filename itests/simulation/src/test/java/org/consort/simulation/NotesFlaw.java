@@ -17,7 +17,7 @@ import org.consort.spi.replication.SpeculativeResult;
 
 /** Bugs that tests plant in replicated services to verify that the checker detects them. */
 enum NotesFlaw {
-    /** No flaw. */
+    /** The correct implementation, without a planted bug. */
     NONE,
     /** A primary returns a result before that result is in the log. */
     TELLS_TOO_SOON,
@@ -131,7 +131,7 @@ enum NotesFlaw {
         return this == FORGETS_QUEUED_CALLS ? withoutItems(snapshot) : snapshot;
     }
 
-    /** Drops the confirmed operations of each service. */
+    /** Returns a copy of the snapshot without the confirmed operations of each service. */
     private static byte[] withoutItems(byte[] snapshot) {
         ByteReader in = ByteReader.of(snapshot);
         ByteWriter out = new ByteWriter().putRaw(in.getRaw(Integer.BYTES + Long.BYTES));

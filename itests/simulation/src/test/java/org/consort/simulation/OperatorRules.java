@@ -74,7 +74,7 @@ final class OperatorRules {
         long openNanos;
     }
 
-    /** The application in one container. */
+    /** The state of the simulated application in one container. */
     private static final class Client {
         final Group group;
         final Map<Request, Unserved> unserved = new EnumMap<>(Request.class);
@@ -226,7 +226,7 @@ final class OperatorRules {
                 .allMatch(unserved -> unserved.open == 0);
     }
 
-    // ---- the rule Honest
+    // ---- the rule "Honest": a member that does not serve requests reports a status condition
 
     /** Forgets the earlier refusals after the group has healed, so that they do not count towards the next outage. */
     void healed() {
@@ -249,7 +249,7 @@ final class OperatorRules {
         });
     }
 
-    // ---- the rule Kept
+    // ---- the rule "Kept": acknowledged writes are not lost
 
     /** Records the writes that a member currently holds. */
     void observe(SimMachine machine) {

@@ -728,7 +728,7 @@ final class OperatorRun {
         return outcome.getNow(new Outcome.Unknown<>("the process has ended"));
     }
 
-    // ---- the rule Heals
+    // ---- the rule "Heals": the group recovers within a time limit
 
     private void healAndCheck() {
         heal();

@@ -40,7 +40,7 @@ final class PodRun {
     private static final long STEP_MILLIS = 100;
     private static final long HEAL_MILLIS = 30_000;
 
-    /** The two deployment contracts, one for each manifest. */
+    /** The two ways to deploy a group on Kubernetes, one for each manifest. */
     enum Contract {
         /** A StatefulSet: a replacement pod has the name and the volume of the pod that it replaces. */
         CONSISTENT(GroupSettings.named("shop")
@@ -227,7 +227,7 @@ final class PodRun {
         repairs.forEach(Runnable::run);
         repairs.clear();
         cutOff.clear();
-        // The kubelet now learns that its pods were deleted.
+        // Now that the network is repaired, the kubelet of the isolated side learns that its pods were deleted.
         pass(random.between(0, 5_000));
         side.forEach(pod -> kill(pod, true));
         pods.removeAll(side);

@@ -20,7 +20,7 @@ import org.consort.host.member.LocalMember;
 import org.consort.testkit.sim.Fault;
 import org.junit.jupiter.api.Test;
 
-/** A protocol's bundle is updated while its group runs. */
+/** Tests updating a protocol's bundle while the group keeps running. */
 class ProtocolBundleUpdateTest extends Scenarios {
 
     private CompletableFuture<Boolean> begin(String name) {

@@ -121,7 +121,7 @@ class ReadsTest {
         assertTrue(false, property.getClass().getSimpleName() + " does not catch " + planted);
     }
 
-    /** A protocol with a bug. */
+    /** Wraps a correct protocol, and plants the given bug in it. */
     private record Planted(ProtocolFactory sound, Bug bug) implements ProtocolFactory {
         @Override
         public String type() {

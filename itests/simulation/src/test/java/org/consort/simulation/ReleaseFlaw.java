@@ -13,7 +13,7 @@ import org.consort.spi.model.StateMachineContext;
 
 /** Bugs that tests plant in the services of an {@link OperatorRun}. */
 enum ReleaseFlaw {
-    /** No flaw. */
+    /** The correct implementation, without a planted bug. */
     NONE,
     /** All releases have the same name, so only a comparison of their call results can distinguish them. */
     MIXED_RELEASES,

@@ -39,7 +39,7 @@ final class ReleaseRules {
     private static final long CALL_GAP_NANOS = 60 * VirtualClock.MILLI;
     private static final int UNKNOWN_POSITION = -1;
 
-    /** The application in one container. */
+    /** The state of the simulated application in one container. */
     private static final class Instance {
         final Group group;
         final Release release;
@@ -326,7 +326,7 @@ final class ReleaseRules {
         return roster.stream().map(instances::get).allMatch(instance -> instance.open == 0);
     }
 
-    // ---- the rule True
+    // ---- the rule "True": every acknowledged result stays true, and reads are linearizable
 
     /**
      * Allows the group to lose its state until the next {@link #check}, for a reason that is not the service's fault.

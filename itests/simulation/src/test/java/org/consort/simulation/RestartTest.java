@@ -404,7 +404,7 @@ class RestartTest {
         DurableScenario scenario = new DurableScenario(seed, 3);
         switch ((int) (seed % 3)) {
             case 0 -> {
-                // A power cut, with one voter behind.
+                // All nodes lose power while the log of one voter lags behind.
                 scenario.kill(victim);
                 NODES.forEach(node ->
                         scenario.then(new Fault.SnapshotsSlow(node, random.between(1_000, 60_000), FOREVER), 1));

@@ -92,7 +92,7 @@ class RetainedStateTest {
         }
     }
 
-    /** The joiner has already received the whole state. */
+    /** Covers a crash that occurs after the joiner has already received the whole state. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void state_survives_a_crash_of_the_sole_member_while_it_admits_a_joiner(boolean isRing) {

@@ -114,7 +114,7 @@ final class ScriptedCluster implements AutoCloseable {
         }
     }
 
-    // Processes.
+    // ---- processes
 
     /** Starts a node and makes it join the group. */
     Group start(String name) {
@@ -210,7 +210,7 @@ final class ScriptedCluster implements AutoCloseable {
         return files;
     }
 
-    // Modules.
+    // ---- modules
 
     /**
      * Installs a model or protocol as the preferred version, and waits for the host. Returns true if the host made the
@@ -250,7 +250,7 @@ final class ScriptedCluster implements AutoCloseable {
         return (Transport) jvm(name).module(Fault.Part.TRANSPORT, transport);
     }
 
-    // The network.
+    // ---- the network
 
     void setLatency(long millis) {
         site.setConditions(new NetworkConditions(millis * MILLI, millis * MILLI, 0, 0, ROOM));
@@ -308,7 +308,7 @@ final class ScriptedCluster implements AutoCloseable {
         site.heal();
     }
 
-    // Time.
+    // ---- time
 
     long nowNanos() {
         return site.clock().nowNanos();

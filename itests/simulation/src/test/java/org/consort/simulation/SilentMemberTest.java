@@ -184,7 +184,10 @@ class SilentMemberTest {
         return seed % 2 == 1;
     }
 
-    /** Returns the waits that were too long. */
+    /**
+     * Simulates the failure, and returns a description for each unaffected member whose client had to wait longer than
+     * the limit.
+     */
     private static List<String> run(ClusterSim.Plan plan, Failure failure, Victims victims, long seed) {
         List<String> names = oldestFirst(plan, Schedule.quiet(seed, victims.members()));
         List<String> others = names.stream()

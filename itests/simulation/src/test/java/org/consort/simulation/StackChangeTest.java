@@ -105,7 +105,7 @@ class StackChangeTest {
         ClusterSim.Plan plan =
                 new ClusterSim.Plan(List.of(new RingFactory()), List.of(), Map.of()).withExtraTransport(target);
         for (int delay = 1; delay < 40; delay++) {
-            // With this seed, every node has both transports.
+            // With this random seed, every node has both transports.
             Schedule schedule = Schedule.quiet(5, 3)
                     .faults(
                             Schedule.at(

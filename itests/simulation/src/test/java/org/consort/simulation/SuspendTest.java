@@ -137,7 +137,7 @@ class SuspendTest {
         c.execute(() -> group(c).admin().changeStack(group(c).stack(), Force.IF_BLOCKED));
         pass(1_000);
         write(c, "c");
-        // The side that was forced more often prevails.
+        // Force a's side twice, because the side that was forced more often prevails when the partition heals.
         for (int i = 0; i < 2; i++) {
             a.execute(() -> group(a).admin().changeStack(group(a).stack(), Force.EVEN_IF_ORDERING));
             pass(2_000);

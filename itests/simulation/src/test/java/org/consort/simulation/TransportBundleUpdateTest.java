@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A transport's bundle is updated while its group runs. */
+/** Tests updating a transport's bundle while the group keeps running. */
 class TransportBundleUpdateTest extends Scenarios {
 
     private boolean take(String name) {

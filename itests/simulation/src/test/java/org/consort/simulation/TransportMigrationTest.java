@@ -20,7 +20,7 @@ import org.consort.testkit.sim.SimSite;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Moves running groups from one transport to another. */
+/** Tests moving running groups from one transport to another. */
 class TransportMigrationTest extends Scenarios {
 
     @BeforeEach

@@ -17,7 +17,7 @@ import org.consort.spi.WireVersion;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** No member can raise a version level by itself. */
+/** Tests that no member can raise the group's version level by itself. */
 class VersionEntriesTest extends Scenarios {
     private static final List<String> NODES = List.of("a", "b");
 

@@ -65,7 +65,10 @@ final class StackRequests {
         return Optional.empty();
     }
 
-    /** Passes a request to the current member. */
+    /**
+     * Runs a request on this node's current member of the group. If the node has no member, the outcome is
+     * {@code NOT_A_MEMBER}.
+     */
     <T> CompletableFuture<Outcome<T>> ask(Now now, BiConsumer<LocalMember, CompletableFuture<Outcome<T>>> request) {
         CompletableFuture<Outcome<T>> outcome = futures.create();
         LocalMember of = now.local();

@@ -127,7 +127,7 @@ final class CommitDelivery {
         return view;
     }
 
-    /** Advances the commit position. */
+    /** Advances the commit position to the given position, unless it is already higher. */
     void commit(long upTo) {
         committed = Math.max(committed, upTo);
         log.committed(committed);

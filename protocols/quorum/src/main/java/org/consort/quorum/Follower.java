@@ -149,7 +149,7 @@ final class Follower {
         }
     }
 
-    /** Discards entries that all members hold. */
+    /** Compacts the log by discarding entries that all members hold and that this member has delivered. */
     void compact() {
         log.compact(Math.min(held, delivery.delivered()), context.logLimitBytes());
     }

@@ -118,7 +118,7 @@ final class Leader implements VotePredicate {
         return !closed && log.view().contains(context.self()) && pending.append(delivery, term);
     }
 
-    /** Appends an entry that is not a block. */
+    /** Appends a log entry that is not a block of messages, such as a view or a no-op. */
     void append(EntryContent content) {
         log.append(term, content);
         window.releaseAll();

@@ -255,7 +255,7 @@ final class LeaderElection {
         count(granted, nowNanos);
     }
 
-    /** The voters that have granted a request. */
+    /** The set of voters that have granted a request for a vote or a pre-vote. */
     private static final class Votes implements VotePredicate {
         final BitSet seats = new BitSet();
 
@@ -291,7 +291,7 @@ final class LeaderElection {
      */
     record VoteResponse(long term, boolean isPreVote, boolean granted, long requestTerm) {}
 
-    /** An answer that must still be sent. */
+    /** A response to a request for a vote or a pre-vote that has not been sent yet. */
     private record PendingResponse(MemberId to, boolean isPreVote, boolean granted, long requestTerm) {}
 
     /**

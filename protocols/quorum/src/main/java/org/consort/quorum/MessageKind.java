@@ -12,11 +12,11 @@ final class MessageKind {
     static final int APPENDED = 2;
     /** To the leader: refuses entries because they do not continue the sender's log. */
     static final int REFUSED = 3;
-    /** To the leader: blocks to order. */
+    /** Sent to the leader. Contains blocks for the leader to append to the log. */
     static final int SUBMIT = 4;
     /** From the leader: asks the receiver to resend its pending blocks, because the leader is missing one of them. */
     static final int RESEND = 5;
-    /** To voters: requests a vote or a pre-vote. */
+    /** Sent to the voters, to request a vote or a pre-vote. */
     static final int REQUEST_VOTE = 6;
     /** To the candidate: the response to a request for a vote or a pre-vote. */
     static final int VOTE = 7;
@@ -31,7 +31,7 @@ final class MessageKind {
     static final int TIMEOUT_NOW = 10;
     /** To the leader: the sender wants to leave the group. */
     static final int LEAVE = 11;
-    /** To the leader: a process wants to join. */
+    /** Sent to the leader, to report that a process has asked to join the group. */
     static final int ADMIT = 12;
     /** To a process that is no longer a member: notifies it that it has been removed. */
     static final int GONE = 13;
@@ -60,7 +60,7 @@ final class MessageKind {
     /** The encoded size of a block without its payload, in bytes. */
     static final int BLOCK_HEADER_BYTES = 30;
 
-    /** The minimum size of an entry. */
+    /** The minimum size of an encoded log entry. */
     static final int MIN_ENTRY_BYTES = 9;
 
     /**

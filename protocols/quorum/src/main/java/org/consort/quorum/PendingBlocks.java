@@ -39,12 +39,12 @@ final class PendingBlocks {
         ordinal = as;
     }
 
-    /** How many bytes are not committed yet. */
+    /** Returns the total size of this member's submitted blocks that are not committed yet. */
     long bytes() {
         return bytes;
     }
 
-    /** Adds a block and retains it. */
+    /** Adds a block that this member has submitted, and retains its slab. */
     void submit(Block block) {
         block.slab().retain();
         blocks.addLast(
@@ -178,7 +178,7 @@ final class PendingBlocks {
         return new ArrayList<>(blocks);
     }
 
-    /** Releases all blocks. */
+    /** Removes all pending blocks, and releases their slabs. */
     void clear() {
         blocks.forEach(block -> block.slab().release());
         blocks.clear();

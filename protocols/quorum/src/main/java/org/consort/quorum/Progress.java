@@ -72,7 +72,7 @@ final class Progress {
         return knownCommitted;
     }
 
-    /** The next position to send. */
+    /** Returns the next log position to send to this follower. */
     long next() {
         return next;
     }

@@ -15,7 +15,7 @@ public final class QuorumFactory implements ProtocolFactory {
 
     private static final String WIRE = "1.0";
 
-    /** The type of this protocol. */
+    /** The type name that identifies this protocol. */
     public static final String TYPE = "quorum";
 
     /** Called by the container or the service loader. */

@@ -16,7 +16,7 @@ import org.consort.spi.Settings;
  */
 record QuorumSettings(int windowBytes, long logBytes, long minSilenceNanos, Storage storage) {
 
-    /** Where term, vote and log are kept. */
+    /** Specifies whether the Raft term, vote and log are kept in memory or on disk. */
     enum Storage {
         /** The term, vote and log are kept in memory, and are lost when the process ends. */
         MEMORY,

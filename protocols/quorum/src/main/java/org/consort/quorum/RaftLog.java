@@ -398,7 +398,7 @@ final class RaftLog {
         return then;
     }
 
-    /** Releases all blocks. */
+    /** Removes all entries from the log, and releases the slabs of their blocks. */
     void clear() {
         for (long position = base.position() + 1; position <= last(); position++) {
             if (at(position).content() instanceof EntryContent.BlockEntry blockEntry) {

@@ -26,7 +26,7 @@ final class ReadIndex {
         }
     }
 
-    /** A read that this leader must answer. */
+    /** A request for a read index that this member, as the leader, has not answered yet. */
     private record Open(MemberId from, long token, long position, long round) {}
 
     private final RaftContext context;

@@ -82,7 +82,7 @@ final class RecoveredState {
         log.append(of, AppendEntries.at(EntryCodec.read(kind, in, like), log.nextIndex()));
     }
 
-    /** Releases the records. */
+    /** Removes all records, and releases their slabs. */
     void release() {
         records.forEach(held -> held.slab().release());
         records.clear();

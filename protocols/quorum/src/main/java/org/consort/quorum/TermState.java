@@ -42,7 +42,9 @@ final class TermState {
         tagBits = isDurable ? TAG_BITS : 0;
     }
 
-    /** A term without its tag, for operators. */
+    /**
+     * Returns the term number as it is shown to operators, without the low bits that hold a hash of the candidate's ID.
+     */
     long untagged(long term) {
         return term >>> tagBits;
     }
@@ -88,7 +90,7 @@ final class TermState {
         return Optional.ofNullable(vote);
     }
 
-    /** Restores the term and vote of an earlier process. */
+    /** Restores the term and the vote that this node stored before it restarted. */
     void restore(long then, Optional<MemberId> voted) {
         number = Math.max(number, then);
         vote = voted.orElse(null);

@@ -183,7 +183,7 @@ record VoterConfiguration(List<Voter> voters, List<Voter> former, Stage stage) {
         return voters;
     }
 
-    /** The names of all voters, for operators. */
+    /** Returns the comma-separated names of all voters, for messages to operators. */
     String names() {
         return withAbsent().stream().map(voter -> voter.id().name()).distinct().collect(Collectors.joining(", "));
     }

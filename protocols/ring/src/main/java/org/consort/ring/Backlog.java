@@ -36,7 +36,7 @@ final class Backlog {
 
     private final List<Entry> entries = new ArrayList<>();
 
-    /** The block number that precedes the first retained entry. */
+    /** The number of the block just before the first retained entry. */
     private long base;
 
     private long baseBytes;
@@ -61,7 +61,9 @@ final class Backlog {
         return new Block(block.origin(), block.level(), block.entries(), Slab.copyOf(block.bytes()), 0, block.length());
     }
 
-    /** Adds the next block that this member delivers. */
+    /**
+     * Records the next block that this member delivers, and keeps a copy if a bypassed member still needs the block.
+     */
     void add(int origin, long seq, Block block) {
         if (++last <= needed) {
             base = last;

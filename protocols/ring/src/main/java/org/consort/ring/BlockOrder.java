@@ -11,12 +11,12 @@ final class BlockOrder {
     private long forgotten;
     private long known;
 
-    /** Returns the last block number that was discarded. */
+    /** Returns the highest block number that was discarded from this order. */
     long forgotten() {
         return forgotten;
     }
 
-    /** Returns the last block number whose origin is known. */
+    /** Returns the highest block number for which the submitting member (the origin) is known. */
     long known() {
         return known;
     }
@@ -30,7 +30,7 @@ final class BlockOrder {
         origins[slot(known)] = (byte) origin;
     }
 
-    /** Rank of the origin whose block has this number. */
+    /** Returns the rank of the member that submitted the block with this number. */
     int originOf(long number) {
         if (number <= forgotten || number > known) {
             throw new IllegalStateException("number " + number + " is not known: have " + forgotten + " to " + known);

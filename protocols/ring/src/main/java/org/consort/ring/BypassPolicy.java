@@ -88,7 +88,7 @@ final class BypassPolicy {
         return permits(all, gone) ? all : new BitSet();
     }
 
-    /** Recomputes the decision from the response monitor's current observations. */
+    /** Recomputes which members should be bypassed, from the response monitor's current observations. */
     void update(ResponseMonitor monitor, Backlog backlog, long nowNanos) {
         if (!isPossible()) {
             return;

@@ -15,12 +15,12 @@ final class OriginLog {
     private long held;
     private long heldBytes;
 
-    /** The last sequence number that was released. */
+    /** Returns the sequence number of the last block that was released from this log. */
     long released() {
         return released;
     }
 
-    /** The last sequence number that is held. */
+    /** Returns the sequence number of the last block that was appended to this log. */
     long held() {
         return held;
     }

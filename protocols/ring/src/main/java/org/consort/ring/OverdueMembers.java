@@ -78,7 +78,7 @@ final class OverdueMembers {
         return inEarlierRing.isEmpty();
     }
 
-    /** Called in each period of the monitor. */
+    /** Called once in each period of the response monitor. */
     void tick(BypassPolicy policy) {
         bypassingNanos += monitor.periodNanos();
         // Do not complain if the bypassed members are needed for a quorum. A complaint makes a member suspected, and a

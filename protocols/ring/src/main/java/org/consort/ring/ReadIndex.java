@@ -25,7 +25,9 @@ final class ReadIndex {
 
     private static final long RETRANSMIT_NANOS = 50_000_000L;
 
-    /** A query to the other members. */
+    /**
+     * A query, shared by several reads, that asks the other members whether they have stopped ordering in this view.
+     */
     private static final class Query {
         final long round;
         final List<Long> tokens;

@@ -39,7 +39,7 @@ final class ResponseMonitor {
     /** A member continues to send probes for this many periods after it was asked to. */
     private static final int ASKED_PERIODS = 3;
 
-    /** The minimum response timeout, in periods. */
+    /** The minimum response timeout, as a multiple of this monitor's period. */
     private static final int MIN_PERIODS = 6;
 
     private static final Contact[] NOT_REPORTED = {};

@@ -17,7 +17,7 @@ public final class RingFactory implements ProtocolFactory {
 
     private static final String WIRE = "1.0";
 
-    /** The type of this protocol. */
+    /** The type name that identifies this protocol. */
     public static final String TYPE = "ring";
 
     /**

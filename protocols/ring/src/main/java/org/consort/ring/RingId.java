@@ -22,7 +22,7 @@ record RingId(long timeline, long view, long ring) {
         return new RingId(in.getLong(), in.getCounter(), in.getCounter());
     }
 
-    /** The next ring of the same view. */
+    /** Returns the ID of the next ring within the same view. */
     RingId next() {
         return new RingId(timeline, view, ring + 1);
     }

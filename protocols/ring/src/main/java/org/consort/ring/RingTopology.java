@@ -95,7 +95,7 @@ final class RingTopology {
         return Math.min(MAX_RETRANSMIT_NANOS, RETRANSMIT_NANOS * ((size() + SMALL_SIZE - 1) / SMALL_SIZE));
     }
 
-    /** How many members are in the ring. */
+    /** Returns the number of members in the ring, which excludes the bypassed members. */
     int length() {
         return size() - bypassed.cardinality();
     }

@@ -182,7 +182,7 @@ final class RingView {
         }
     }
 
-    /** Releases all blocks. */
+    /** Clears this ring's log, and releases all of its blocks. */
     void close() {
         log.clear();
         shared.limit().changed(-keptBytes);

@@ -12,7 +12,7 @@ import org.consort.spi.transport.Channel;
  */
 final class SuccessorSender {
 
-    /** The maximum count of block numbers in one frame. */
+    /** The maximum number of block numbers that one frame may carry. */
     static final int NUMBERS_LIMIT = 1 << 16;
 
     /**

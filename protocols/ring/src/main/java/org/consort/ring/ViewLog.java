@@ -223,7 +223,7 @@ final class ViewLog {
         deliverTo(numbers.known());
     }
 
-    /** This member's undelivered blocks, each retained for the caller. */
+    /** Returns this member's own blocks that are not delivered yet. The caller must release the slab of each block. */
     List<Block> ownUndelivered() {
         OriginLog own = origins[ring.self()];
         List<Block> left = new ArrayList<>();

@@ -53,7 +53,7 @@ record ViewProposal(
         return new ViewProposal(timeline, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, all);
     }
 
-    /** The same proposal on another timeline. */
+    /** Returns a copy of this proposal with the given timeline ID. */
     ViewProposal onTimeline(long other) {
         return new ViewProposal(other, nextOrdinal, members, bypassed, firstNumber, ranges, baseSeqs, donors);
     }

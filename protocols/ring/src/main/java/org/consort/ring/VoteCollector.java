@@ -66,7 +66,7 @@ final class VoteCollector {
         }
     }
 
-    /** Handles a record of answers from the predecessor. */
+    /** Handles the answers to a vote that the predecessor in the ring has forwarded. */
     void take(ByteReader in) {
         long voteId = in.getLong();
         Map<Integer, ByteBuffer> answers = read(in);

@@ -58,7 +58,7 @@ public abstract class AbstractProtocol implements Protocol {
     private int resends;
     private long resendAtNanos = Long.MAX_VALUE;
     private long timerAtNanos = Long.MAX_VALUE;
-    /** The time of the host's current call. */
+    /** The time that the host passed with its current call into this protocol. */
     private long callNanos;
 
     /**
@@ -237,7 +237,7 @@ public abstract class AbstractProtocol implements Protocol {
     public final void flush(long nowNanos) {
         callNanos = nowNanos;
         if (views.isFrozen()) {
-            // This may complete the view change.
+            // This flush may complete the view change.
             views.flush(nowNanos);
         }
         if (!views.isFrozen()) {

@@ -18,7 +18,7 @@ record Holdings(long after, long index, List<BlockCopy> blocks) {
         blocks = List.copyOf(blocks);
     }
 
-    /** Number of the last block. */
+    /** Returns the number that the last of these blocks has within the view. */
     long end() {
         return after + blocks.size();
     }

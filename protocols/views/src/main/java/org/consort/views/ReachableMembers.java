@@ -60,7 +60,7 @@ final class ReachableMembers {
         return dead.contains(peer);
     }
 
-    /** The oldest reachable member. */
+    /** Returns the coordinator of view changes, which is the oldest reachable member of the view. */
     Optional<MemberId> coordinator(View view) {
         return view.members().stream().map(Member::id).filter(id -> !isOut(id)).findFirst();
     }

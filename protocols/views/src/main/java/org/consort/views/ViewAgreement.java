@@ -164,7 +164,7 @@ public final class ViewAgreement {
         }
     }
 
-    /** Reports that a member is proven dead. */
+    /** Handles the notification that a member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
         if (reachable.crashed(peer) && view().contains(peer)) {
             suspectsChangedAt = nowNanos;
@@ -179,7 +179,7 @@ public final class ViewAgreement {
         }
     }
 
-    /** Reports that a process has asked to join. */
+    /** Handles a process's request to join the group. */
     public void admit(Member joiner, long nowNanos) {
         joinsAndLeaves.join(joiner, view());
         reconsider(false, nowNanos);

@@ -33,7 +33,7 @@ public final class ViewLog {
         return stable + unstable.size();
     }
 
-    /** The number of the last stable block, or 0. */
+    /** Returns the number of the last block that was marked as stable, or 0 if there is none. */
     public long stable() {
         return stable;
     }

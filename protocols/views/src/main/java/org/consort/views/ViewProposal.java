@@ -19,7 +19,7 @@ record ViewProposal(View view, byte[] cut) {
 
     private static final int MEMBERS_LIMIT = 1 << 10;
 
-    /** The same proposal on another timeline. */
+    /** Returns a copy of this proposal with the given timeline ID. */
     ViewProposal onTimeline(long timeline) {
         View other = new View(
                 timeline,
@@ -65,7 +65,9 @@ record ViewProposal(View view, byte[] cut) {
         frame.putInt(holdings.length).putCopy(ByteBuffer.wrap(holdings));
     }
 
-    /** Reads holdings and lets the ordering check them. */
+    /**
+     * Reads the encoded holdings (the undelivered blocks of a member), and has the {@code BlockOrdering} validate them.
+     */
     static byte[] readHoldings(ByteReader in, BlockOrdering ordering) {
         byte[] holdings = in.getBytes(BlockOrdering.HOLDINGS_LIMIT_BYTES);
         ordering.check(holdings);

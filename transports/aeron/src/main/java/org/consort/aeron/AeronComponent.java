@@ -30,7 +30,7 @@ import org.osgi.service.metatype.annotations.Designate;
         attribute = {"objectClass:List<String>=\"org.consort.spi.transport.Transport\"", "consort.transport=aeron"})
 public final class AeronComponent {
 
-    /** The factory PID. */
+    /** The factory PID under which this transport is configured in OSGi Configuration Admin. */
     public static final String PID = "org.consort.transport.aeron";
 
     private final TransportService service;

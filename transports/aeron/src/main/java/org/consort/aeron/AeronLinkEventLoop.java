@@ -34,7 +34,7 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long UNUSED_SLEEP_MILLIS = 500;
 
-    /** The longest sleep of a loop that has channels. */
+    /** The maximum time for which the event loop sleeps while it has channels to poll. */
     private static final long SLEEP_MILLIS = 10;
 
     /** How long a loop polls without any work before it sleeps. */

@@ -216,7 +216,7 @@ final class AeronOutboundLink extends SocketOutboundLink {
         return state == State.UP && queue.size() < limitBytes;
     }
 
-    /** Sends as much as the log has room for. */
+    /** Writes as many queued bytes to the link's Aeron log buffer as fit. */
     @Override
     public void flush() {
         stalled = false;
@@ -238,7 +238,7 @@ final class AeronOutboundLink extends SocketOutboundLink {
         sentAtNanos = now;
     }
 
-    /** Wakes the other end, which may be asleep. */
+    /** Sends a wake-up byte on the control connection, because the receiver's event loop may be asleep. */
     void sendBell() {
         if (state == State.UP || state == State.LEAVING) {
             counters.bells.increment();

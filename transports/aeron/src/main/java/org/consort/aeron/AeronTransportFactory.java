@@ -8,7 +8,7 @@ import org.consort.spi.transport.TransportFactory;
 /** Opens Aeron transports in a plain JVM. */
 public final class AeronTransportFactory implements TransportFactory {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the factory. Called by {@link java.util.ServiceLoader}. */
     public AeronTransportFactory() {}
 
     @Override

@@ -200,7 +200,7 @@ final class DriverDirectory implements AutoCloseable {
         }
     }
 
-    /** Where the driver creates its own folder. */
+    /** Returns the path at which the media driver creates its own directory. */
     Path path() {
         return path.resolve("driver");
     }

@@ -109,7 +109,7 @@ final class EmbeddedDriver implements AutoCloseable {
         }
     }
 
-    /** The folder by which clients find the driver. */
+    /** Returns the Aeron directory, through which clients connect to the media driver. */
     String directory() {
         Running now = running;
         return now == null ? settings.directory() : now.directory().path().toString();

@@ -22,7 +22,7 @@ final class WireFormat {
     static final byte BELL = 1;
     /** A goodbye message, sent on the control connection to the dialling side, which must then stop sending. */
     static final byte CONTROL_GOODBYE = 2;
-    /** On the control connection: acknowledges a goodbye. */
+    /** Sent on the control connection to acknowledge a goodbye message, which announces that a link is closing. */
     static final byte GOODBYE_ACK = 3;
 
     /** Sent on the control connection to the dialling side, to report that more data has been received. */

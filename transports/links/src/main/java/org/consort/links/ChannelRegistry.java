@@ -46,7 +46,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
         this.settings = settings;
     }
 
-    /** The channel of this group. */
+    /** Returns the channel of the group with the given name, if there is one. */
     public Optional<C> find(String name) {
         return Optional.ofNullable(groups.get(name));
     }

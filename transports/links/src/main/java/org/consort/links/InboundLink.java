@@ -51,6 +51,6 @@ public interface InboundLink {
      */
     void sendGoodbye(Runnable whenGone);
 
-    /** Breaks the link without notifying the owner. */
+    /** Closes the link abruptly, without notifying the link's owner. */
     void drop();
 }

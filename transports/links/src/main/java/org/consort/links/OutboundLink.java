@@ -41,10 +41,10 @@ public interface OutboundLink {
      */
     Offer offer(Frame frame);
 
-    /** True if an offer would be accepted. */
+    /** Returns true if the link would accept a frame for sending now. */
     boolean isWritable();
 
-    /** Sends everything that was offered. */
+    /** Sends the frames that the link has accepted so far. */
     void flush();
 
     /**
@@ -62,7 +62,7 @@ public interface OutboundLink {
      */
     void sendGoodbye(Runnable whenGone);
 
-    /** Breaks the link, and notifies the owner. */
+    /** Closes the link as broken, and notifies the link's owner with the given reason. */
     void breakLink(String why);
 
     /**

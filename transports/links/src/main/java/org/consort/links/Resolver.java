@@ -43,7 +43,10 @@ public final class Resolver implements AutoCloseable {
     /** The callbacks that receive the result of a lookup. Both are called on the event loop. */
     public record Answer(Consumer<InetSocketAddress> found, Consumer<String> unknown) {}
 
-    /** Resolves an endpoint. The callback is called immediately if the host is an IP address, and otherwise later. */
+    /**
+     * Resolves an endpoint. The callback is called immediately if the host is an IP address or too many lookups are
+     * pending, and otherwise later.
+     */
     public void resolve(Endpoint endpoint, Executor loop, Answer answer) {
         Optional<InetAddress> number = endpoint.number();
         if (number.isPresent()) {

@@ -12,7 +12,7 @@ final class ControlWord {
         return ++count == Integer.BYTES;
     }
 
-    /** Returns the word, and starts a new one. */
+    /** Returns the assembled four-byte number, and resets this object for the next number. */
     int take() {
         int whole = word;
         word = 0;

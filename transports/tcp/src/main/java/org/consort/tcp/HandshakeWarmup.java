@@ -60,7 +60,7 @@ final class HandshakeWarmup {
         return engine.getHandshakeStatus() != HandshakeStatus.NOT_HANDSHAKING;
     }
 
-    /** Executes the next step of this end. */
+    /** Executes the next step of the TLS handshake for the given engine. */
     private static void step(SSLEngine engine, ByteBuffer in, ByteBuffer out) throws SSLException {
         switch (engine.getHandshakeStatus()) {
             case NEED_TASK -> engine.getDelegatedTask().run();

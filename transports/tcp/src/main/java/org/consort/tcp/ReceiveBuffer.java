@@ -73,7 +73,7 @@ final class ReceiveBuffer extends DefaultMaxMessagesRecvByteBufAllocator {
         }
     }
 
-    /** The slab that holds what was read. */
+    /** Returns the slab that holds the bytes that were read from the connection. */
     Slab slab() {
         return Objects.requireNonNull(slab, "nothing was read");
     }

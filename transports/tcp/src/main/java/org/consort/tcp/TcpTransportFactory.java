@@ -7,7 +7,7 @@ import org.consort.spi.transport.TransportFactory;
 /** Opens TCP transports in a plain JVM. */
 public final class TcpTransportFactory implements TransportFactory {
 
-    /** For {@link java.util.ServiceLoader}. */
+    /** Creates the factory. Called by {@link java.util.ServiceLoader}. */
     public TcpTransportFactory() {}
 
     @Override

@@ -122,12 +122,12 @@ final class Tls {
         return contexts.certificates.chain().get(0).getNotAfter().toInstant().toString();
     }
 
-    /** The handler for a connection that this node dials. */
+    /** Creates the TLS handler for a connection that this node initiates. */
     SslHandler dialling(Channel channel) {
         return new Sealing(contexts.dialling.newEngine(channel.alloc()));
     }
 
-    /** The handler for a connection that another node dialled. */
+    /** Creates the TLS handler for a connection that this node has accepted. */
     SslHandler accepting(Channel channel) {
         return new Sealing(contexts.accepting.newEngine(channel.alloc()));
     }

@@ -16,7 +16,7 @@ import org.consort.spi.Settings;
  */
 record TlsFiles(Path keystore, Path truststore, Path password) {
 
-    /** The names of the settings. */
+    /** The names of the TLS settings. */
     static final List<String> KNOWN = List.of("tls.keystore", "tls.truststore", "tls.password");
 
     /**

@@ -8,7 +8,7 @@ import io.netty.buffer.PooledByteBufAllocator;
 final class TransportAllocator {
 
     private static final int PAGE_BYTES = 8192;
-    /** Chunks of 8192 << 9 = 4 MiB. */
+    /** Makes the allocator's memory chunks 4 MiB large (pages of 8192 bytes, shifted left by 9). */
     private static final int MAX_ORDER = 9;
 
     private TransportAllocator() {}

@@ -16,7 +16,7 @@ public final class FuzzedHandshakes {
 
     private FuzzedHandshakes() {}
 
-    /** Runs one input. */
+    /** Runs the fuzz target on one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         tryAll(() -> WireFormat.HANDSHAKE
                 .nextRequest(ByteBuffer.wrap(bytes), HandshakeFraming.REQUEST_LIMIT_BYTES)

@@ -44,7 +44,7 @@ final class CommunicatorState {
         RECOVERING
     }
 
-    /** Passes decisions on to the participants at this node. */
+    /** Passes the communicator's replicated decisions on to the participants at this node. */
     interface Events {
 
         /**

@@ -13,7 +13,7 @@ import org.consort.spi.ByteWriter;
 @SuppressWarnings("ArrayRecordComponent") // Nothing changes or compares the array.
 record Contribution(Operation operation, int length, byte[] inline) {
 
-    /** Up to this size, data goes through the log. */
+    /** A member's data of up to this size is sent inside the log entry. */
     static final int INLINE_LIMIT_BYTES = 4096;
 
     static Contribution of(Operation operation, byte[] data) {

@@ -257,7 +257,7 @@ final class Participant {
         early.clear();
     }
 
-    /** Connects a transfer to the other members. */
+    /** Connects a {@code RingTransfer} of a large operation's data to the other members. */
     private final class Link implements RingTransfer.Output {
         private final LocalCommunicator on;
 

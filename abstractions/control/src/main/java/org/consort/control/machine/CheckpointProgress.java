@@ -91,7 +91,7 @@ final class CheckpointProgress {
         return state.array();
     }
 
-    /** Ends the attempt, and discards its chunks. */
+    /** Ends the checkpoint attempt as failed for the given reason, and discards the chunks received so far. */
     void end(String why) {
         failure = why;
         writer = Optional.empty();

@@ -54,7 +54,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     static final int VERDICT = 4;
     static final int CHECKPOINT = 5;
 
-    /** The built-in type that compares histories. */
+    /** The name of the built-in change type that compares the members' histories. */
     static final String HEADS = "consort.heads";
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);

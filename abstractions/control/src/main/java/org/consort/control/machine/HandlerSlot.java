@@ -48,7 +48,7 @@ final class HandlerSlot {
         return registered;
     }
 
-    /** True if there is nothing to save. */
+    /** True if the slot has no handler, state, backlog or handover, so that there is nothing to save. */
     boolean isBare() {
         return registered.isEmpty() && state.isEmpty() && backlog.isEmpty() && handover.isEmpty();
     }

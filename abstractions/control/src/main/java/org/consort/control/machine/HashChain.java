@@ -41,10 +41,10 @@ final class HashChain {
     /** One retained record of the history. The hash array is never modified. */
     record Link(long number, Facts facts, byte[] hash) {}
 
-    /** The newest link's number and hash. */
+    /** The sequence number and the hash of the newest link in the chain. */
     record Tip(long count, byte[] hash) {}
 
-    /** Appends a decided change; consumes both buffers. */
+    /** Appends a link for a decided change to the chain. Consumes the remaining bytes of both buffers. */
     void append(Facts facts, ByteBuffer change, ByteBuffer results) {
         long number = tip.count + 1;
         fixed.clear();

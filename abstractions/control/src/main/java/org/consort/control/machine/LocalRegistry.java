@@ -137,7 +137,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         return Optional.ofNullable(decisionFunctions.get(name));
     }
 
-    /** The callers that wait for changes. */
+    /** Returns the local callers that are waiting for the decision on a change that they submitted. */
     PendingCallers<CompletableFuture<Outcome<Decision>>> callers() {
         return callers;
     }

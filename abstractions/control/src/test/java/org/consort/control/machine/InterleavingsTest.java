@@ -217,7 +217,7 @@ class InterleavingsTest {
             Map<Integer, ByteBuffer> some = new TreeMap<>(all);
             some.keySet().removeIf(o -> random.nextInt(3) == 0);
             log.tally(voteId, some);
-            // Sometimes the log contains the same answers twice.
+            // Sometimes keep the tallied answers, so that they are written to the log a second time.
             if (random.nextInt(3) > 0) {
                 all.keySet().removeAll(some.keySet());
             }

@@ -109,7 +109,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         return control().statistics();
     }
 
-    /** Applies the next event of the log. */
+    /** Applies the next event of the log to this member, and runs the log's checks on the member. */
     void step() {
         log.events.get(position++).accept(this);
         log.check(this);

@@ -510,7 +510,10 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         arm();
     }
 
-    /** Schedules the next tick, if anything has a deadline. */
+    /**
+     * Sets the timer for the next tick of the log's time. The timer fires at once if a tick is overdue. Otherwise only
+     * the oldest member sets it, and only if a row, lease or lock has a deadline.
+     */
     private void arm() {
         long ticks = state.store().ticks();
         if (overdue == ticks) {

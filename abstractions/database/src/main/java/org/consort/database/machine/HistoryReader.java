@@ -66,7 +66,7 @@ final class HistoryReader {
     private final ToLongFunction<WriteHistory> oldest;
     private final IntervalTree<Place, Watcher> watchers = new IntervalTree<>(ORDER);
 
-    /** The revision up to which everything was read. */
+    /** The revision up to which this reader has read the history of writes. */
     private AtomicLong position = new AtomicLong();
 
     /**

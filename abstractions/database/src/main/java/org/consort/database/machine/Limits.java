@@ -36,10 +36,10 @@ final class Limits {
      */
     static final int EXPIRED = 1 << 14;
 
-    /** How much a tick advances the log's time. */
+    /** The number of milliseconds by which one tick advances the log's time, the replicated clock for deadlines. */
     static final int TICK_MILLIS = 100;
 
-    /** Maximum duration that an entry may specify. */
+    /** The maximum duration that a log entry may specify, in milliseconds. */
     static final long MILLIS = LockRequest.MAX_DURATION.toMillis();
 
     /** Maximum size of a value. */

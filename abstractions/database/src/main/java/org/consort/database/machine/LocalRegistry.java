@@ -68,7 +68,7 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
         return largeCallers;
     }
 
-    /** The callers that wait for locks. */
+    /** Returns the local callers that are waiting for the outcome of a lock request. */
     PendingCallers<CompletableFuture<Outcome<LockHandle>>> callers() {
         return callers;
     }

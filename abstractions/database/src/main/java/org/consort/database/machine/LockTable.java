@@ -217,7 +217,7 @@ final class LockTable {
                                 .toList());
     }
 
-    /** Adds a lock from a request or a snapshot. */
+    /** Adds a held or waiting lock to the table. The lock comes from a new request or from a snapshot. */
     void admit(LockHold hold) {
         info = null;
         holds.put(hold.lock(), hold);

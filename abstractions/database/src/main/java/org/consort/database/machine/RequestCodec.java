@@ -37,7 +37,7 @@ final class RequestCodec {
     static final int RENEW_LEASE = 16;
     static final int REVOKE_LEASE = 17;
     static final int OUTAGE = 18;
-    /** New memory limits, followed by another request. */
+    /** The kind of a log entry that sets new memory limits and then contains another request. */
     static final int LIMITS = 19;
 
     /**
@@ -51,7 +51,7 @@ final class RequestCodec {
 
     static final int DROP_IF_UNUSED = 22;
 
-    /** The kinds of steps in a transaction. */
+    /** This constant and the following ones encode the kind of a step in a transaction. */
     static final int IF_REVISION = 1;
 
     static final int IF_VALUE = 2;

@@ -58,7 +58,7 @@ final class RowBudget {
                 Long.MAX_VALUE);
     }
 
-    /** Counts a step or a comparison. */
+    /** Counts one step or comparison of the transaction, and throws if the transaction has too many. */
     void step() {
         if (++steps > Transaction.MAX_STEPS) {
             throw new MalformedException("a transaction with too many steps");
@@ -100,7 +100,10 @@ final class RowBudget {
         }
     }
 
-    /** Counts a row of a range. */
+    /**
+     * Counts one row that the transaction visits in a key range, and rejects the transaction if it exceeds the row
+     * limit.
+     */
     void visit() {
         if (++rows > maxRows) {
             throw new DeclinedException(
@@ -115,7 +118,10 @@ final class RowBudget {
         return bytes + rows * Limits.ROW_HEAP_BYTES <= CHEAP_BYTES;
     }
 
-    /** Counts data that is returned to the caller. */
+    /**
+     * Counts bytes that the transaction returns to its caller, and rejects the transaction if it exceeds the byte
+     * limit.
+     */
     void read(long more) {
         bytes += more;
         if (bytes > maxBytes) {

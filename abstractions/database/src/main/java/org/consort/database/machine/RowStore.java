@@ -156,7 +156,7 @@ final class RowStore {
         }
     }
 
-    /** The log's time, in ticks. */
+    /** Returns the current value of the replicated clock that log entries advance, in ticks. */
     long ticks() {
         return ticks;
     }
@@ -174,7 +174,7 @@ final class RowStore {
         append(RowVersion.put(known == null ? table.make(key) : known, draft));
     }
 
-    /** Deletes a row that exists. */
+    /** Deletes an existing row by appending a tombstone at the given revision. */
     void delete(RowVersions versions, long at) {
         append(RowVersion.tombstone(versions, RowVersion.DELETED, at));
     }
@@ -212,7 +212,10 @@ final class RowStore {
         expire(at);
     }
 
-    /** Deletes the rows and leases whose time has passed. */
+    /**
+     * Deletes expired rows, and expired leases with their rows, at the given revision. The work of one call is limited,
+     * so some may remain.
+     */
     void expire(long at) {
         List<RowVersion> over = new ArrayList<>(expiring.expired(ticks));
         List<Lease> ended = new ArrayList<>();

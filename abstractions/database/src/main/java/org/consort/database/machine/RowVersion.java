@@ -59,7 +59,7 @@ final class RowVersion {
     @Nullable
     RowVersion previous;
 
-    /** The next row that the same entry wrote. */
+    /** The next row version that the same log entry wrote; null if there is none. */
     @Nullable
     RowVersion sibling;
 
@@ -75,7 +75,7 @@ final class RowVersion {
         this.number = number;
     }
 
-    /** Creates the version that succeeds the row's current version. */
+    /** Creates the next version of a row from a draft, or version 1 if the row does not exist. */
     static RowVersion put(RowVersions versions, RowStore.Draft draft) {
         RowVersion row = versions.row();
         return row == null

@@ -151,7 +151,7 @@ final class Watchers {
             callers.forEach(caller -> caller.complete(new Outcome.Done<>(Receipt.NONE, revision)));
         } else {
             waiting.addAll(callers);
-            // Let other callbacks run first.
+            // More writes remain to be read. Continue in a new callback, so that other callbacks can run first.
             wake(machine);
         }
     }

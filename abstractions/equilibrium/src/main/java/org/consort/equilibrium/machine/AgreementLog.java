@@ -150,7 +150,7 @@ final class AgreementLog {
         return freezeIndex;
     }
 
-    /** Starts a freeze, unless one is in progress. */
+    /** Starts to freeze the agreement's value at the given log index, unless a freeze is already in progress. */
     void startFreeze(long index) {
         if (!isFreezing()) {
             freezeIndex = index;

@@ -118,7 +118,7 @@ final class AgreementState {
                 AgreementError.NO_SUCH_AGREEMENT, "agreement '" + log.name() + "' was dropped during the freeze"));
     }
 
-    /** Proposes a value of this member. */
+    /** Proposes a value on behalf of this member, and retracts this member's earlier report, if any. */
     void propose(Object value) {
         if (!exchange.propose(value)) {
             return;
@@ -333,7 +333,7 @@ final class AgreementState {
         status = same ? shown : here;
     }
 
-    /** The status of the agreement with this settled value. */
+    /** Converts a settled value to the agreement status that the public API returns. */
     AgreementStatus<?> status(SettledValue settled) {
         HeldValue held = settled.held();
         return new AgreementStatus<>(

@@ -26,7 +26,7 @@ interface GossipContext {
     /** Returns the last view, even if this member is not in it. */
     View view();
 
-    /** True if this member is in the view. */
+    /** True if this member is in the group's current view. */
     boolean isMember();
 
     /**

@@ -41,7 +41,7 @@ interface GossipExchange {
      */
     boolean move();
 
-    /** Writes the message that this member sends. */
+    /** Writes the gossip message that this member sends to the other members. */
     void writeMessage(ByteWriter out);
 
     /**

@@ -28,7 +28,7 @@ abstract sealed class HeldValue permits LatticeElement, NumberTable {
     /** How far apart the members' values are. */
     abstract double spread();
 
-    /** How many members' proposals the value contains. */
+    /** Returns the number of members whose proposals are included in this value. */
     abstract int contributors();
 
     abstract void write(ByteWriter out);

@@ -108,7 +108,10 @@ final class LatticeElement extends HeldValue {
         return nodes.isEmpty() && greatest.isEmpty();
     }
 
-    /** The size that is limited by {@link org.consort.equilibrium.MaxMap#MAX_VALUE_BYTES}. */
+    /**
+     * Returns the size of this element's names and numbers in bytes, which
+     * {@link org.consort.equilibrium.MaxMap#MAX_VALUE_BYTES} limits.
+     */
     int sizeBytes() {
         int size = 0;
         for (String name : greatest.keySet()) {

@@ -11,7 +11,7 @@ final class Limits {
     /** Maximum length of a key in a {@code MaxMap} value, in characters. */
     static final int MARK_CHARACTERS = 256;
 
-    /** Maximum number of members in a table of numbers. */
+    /** The maximum number of rows in a table that has one row per member, such as a {@code NumberTable}. */
     static final int ROWS = 4096;
 
     /**

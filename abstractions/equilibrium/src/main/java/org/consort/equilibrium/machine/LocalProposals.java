@@ -49,8 +49,8 @@ final class LocalProposals {
      * Adds a proposal.
      *
      * @param check throws if the resulting proposal is invalid, in which case nothing changes
-     * @return false if an earlier proposal is still waiting to be taken; the new proposal is then taken together with
-     *     it
+     * @return false if an earlier proposal is still waiting to be taken. A {@code MaxMap} is then merged with the
+     *     earlier proposal, and any other value replaces it
      */
     boolean add(String name, AgreementKind<?> kind, Object value, Consumer<Object> check) {
         all.compute(name, (n, before) -> {
@@ -88,7 +88,7 @@ final class LocalProposals {
                 .map(Entry::getValue);
     }
 
-    /** Removes the proposal, because the agreement was dropped. */
+    /** Removes this node's proposal for the named agreement, because the agreement was dropped. */
     void remove(String name) {
         all.remove(name);
         taken.remove(name);

@@ -103,7 +103,7 @@ final class Barriers {
         return passed;
     }
 
-    /** Removes matching parties that wait at this barrier. */
+    /** Removes and returns the parties that are waiting at the named barrier and match the predicate. */
     List<BarrierArrival> remove(String name, Predicate<BarrierArrival> who) {
         Barrier barrier = byName.get(name);
         return barrier == null ? List.of() : remove(List.of(barrier), who);

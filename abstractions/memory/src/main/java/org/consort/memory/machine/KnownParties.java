@@ -51,7 +51,7 @@ final class KnownParties {
         intact.values().removeIf(members -> !members.stream().allMatch(next::contains));
     }
 
-    /** The last member that this node saw leave. */
+    /** Returns the member that this node most recently saw leave the view, if any. */
     Optional<MemberId> departed() {
         return Optional.ofNullable(departed.get());
     }

@@ -9,7 +9,7 @@ final class Limits {
     /** Maximum number of regions. */
     static final int REGIONS = 1024;
 
-    /** Maximum total size of all regions, whatever is configured. */
+    /** The upper limit on the total size of all regions, which applies regardless of the configuration. */
     static final long ALL_BYTES = RegionInfo.MAX_SIZE_BYTES;
 
     /** Maximum size of a log entry, which is twice the maximum size of a session's write set. */

@@ -95,7 +95,10 @@ final class PartyLossDetector {
         }
     }
 
-    /** Records the parties for which a barrier has opened. */
+    /**
+     * Records that a barrier has opened. Its parties are remembered if this member is one of them; otherwise the
+     * parties known for the barrier are forgotten.
+     */
     void passed(String barrier, List<BarrierArrival> arrivals) {
         graces.remove(barrier);
         List<MemberId> parties = arrivals.stream().map(BarrierArrival::member).toList();

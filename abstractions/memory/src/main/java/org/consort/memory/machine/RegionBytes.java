@@ -196,7 +196,10 @@ final class RegionBytes implements RegionView {
         return kept;
     }
 
-    /** The number of words in this chunk. */
+    /**
+     * Returns the number of 8-byte words in the chunk with the given number. The last chunk may be shorter than the
+     * others.
+     */
     int wordsOf(int number) {
         long words = (sizeBytes + Long.BYTES - 1) / Long.BYTES;
         return (int) Math.min(CHUNK_WORDS, words - (long) number * CHUNK_WORDS);
@@ -223,7 +226,7 @@ final class RegionBytes implements RegionView {
         snapshots.removeIf(share -> share.snapshot() == snapshot);
     }
 
-    /** Whether something was written to this chunk. */
+    /** Returns true if the chunk with the given number is allocated, which happens when it is first written. */
     boolean has(int number) {
         return chunks[number] != null;
     }

@@ -103,7 +103,7 @@ final class Watchers {
         }
     }
 
-    /** Copies borrowed bytes. */
+    /** Copies the remaining bytes of a borrowed buffer into a new buffer, without changing the original's position. */
     static ByteBuffer copy(ByteBuffer bytes) {
         return ByteBuffer.allocate(bytes.remaining()).put(bytes.duplicate()).flip();
     }

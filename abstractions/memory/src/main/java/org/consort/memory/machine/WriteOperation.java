@@ -166,7 +166,7 @@ final class WriteOperation {
         }
     }
 
-    /** Receives the written ranges. */
+    /** Receives each range of bytes that the operation has written to a region. */
     interface Listener {
         /**
          * Receives one written range.

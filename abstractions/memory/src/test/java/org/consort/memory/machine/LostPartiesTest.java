@@ -175,7 +175,7 @@ class LostPartiesTest {
     }
 
     @Test
-    void node_that_skipped_a_barrier_round_is_rejected_after_a_party_of_that_round_crashes() {
+    void next_arrival_of_a_node_that_skipped_a_round_fails_with_party_left_if_a_party_of_that_round_crashed() {
         assertPassed(arrive(0, 1, 2));
         assertPassed(arrive(1, 2, 3));
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Components {
 
-    /** Selects every part of any type. */
+    /** The selection that includes all record components, enum constants and subtypes of every type. */
     public static final Components ALL = new Components();
 
     private final Map<String, Components> selected = new HashMap<>();

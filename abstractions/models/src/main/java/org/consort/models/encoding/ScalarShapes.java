@@ -51,7 +51,7 @@ final class ScalarShapes {
         }
     }
 
-    /** A value that may be null. */
+    /** The encoding of a nullable value: a presence byte, followed by the value unless it is null. */
     record Boxed(Shape shape) implements Shape {
         @Override
         public void write(@Nullable Object value, ValueWriter out) throws IOException {

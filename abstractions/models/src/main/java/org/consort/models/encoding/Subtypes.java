@@ -86,7 +86,10 @@ final class Subtypes {
         return subtype;
     }
 
-    /** The name of a value's subtype. */
+    /**
+     * Returns the simple name of the subtype to which a value belongs. For an enum constant, this is the name of its
+     * enum.
+     */
     String nameOf(Object value) {
         Class<?> type = TypeArguments.raw(sealed).cast(value) instanceof Enum<?> constant
                 ? constant.getDeclaringClass()

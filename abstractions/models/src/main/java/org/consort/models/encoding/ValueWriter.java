@@ -21,7 +21,7 @@ final class ValueWriter {
         this.selected = selected;
     }
 
-    /** Writes one value completely. */
+    /** Encodes one value to the stream, and leaves no bytes in the writer's buffer. */
     static void write(Shape shape, @Nullable Object value, OutputStream stream, Components selected)
             throws IOException {
         ValueWriter writer = new ValueWriter(stream, selected);

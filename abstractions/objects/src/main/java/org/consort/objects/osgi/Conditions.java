@@ -45,7 +45,7 @@ public final class Conditions implements ListenerHook, ComponentStatus {
         this.context = context;
     }
 
-    /** Adds a group. */
+    /** Starts to provide the OSGi conditions of a group. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(Group group) {
         GroupConditions conditions = new GroupConditions(context, group, () -> elections(group));

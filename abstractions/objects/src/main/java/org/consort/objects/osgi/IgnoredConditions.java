@@ -38,7 +38,9 @@ public final class IgnoredConditions implements ComponentStatus {
 
     private final BundleTracker<String> problems;
 
-    /** Checks each bundle when it starts. */
+    /**
+     * Checks each bundle as it starts, and logs an error if the condition of one of its components would be ignored.
+     */
     @Activate
     public IgnoredConditions(BundleContext context) {
         problems = new BundleTracker<>(context, Bundle.STARTING | Bundle.ACTIVE, null) {
@@ -52,7 +54,7 @@ public final class IgnoredConditions implements ComponentStatus {
         problems.open();
     }
 
-    /** Stops checking. */
+    /** Stops checking bundles as they start. */
     @Deactivate
     public void close() {
         problems.close();

@@ -30,7 +30,7 @@ final class CallIds {
     private static final int RESULT_BYTES_LIMIT = 16 << 20;
     private static final int WAITING_LIMIT = 16;
 
-    /** The original call with a given ID. */
+    /** The first call that was made with a given call ID. Retries with that ID receive this call's result. */
     static final class Call {
         final String id;
         final long index;

@@ -49,12 +49,12 @@ final class CallRouter {
         return entry.isLocal() ? registry.callers().take(token) : Optional.empty();
     }
 
-    /** Asks for a checkpoint. */
+    /** Submits a log entry that requests a checkpoint of the caller's service. */
     void checkpoint(PendingCall caller) {
         order(caller, token -> EntryCodec.checkpoint(caller.service(), token));
     }
 
-    /** Removes a service with its state. */
+    /** Submits a log entry that removes the caller's service and its state. */
     void remove(PendingCall caller) {
         order(caller, token -> EntryCodec.remove(caller.service(), token));
     }
@@ -144,7 +144,7 @@ final class CallRouter {
                         .exception()));
     }
 
-    /** Completes a call. */
+    /** Completes the caller's future with the encoded result. */
     void answer(PendingCall caller, byte[] result) {
         run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
     }

@@ -26,13 +26,13 @@ final class Checkpoints {
     private final ServiceState state;
     private final Replicas replicas;
 
-    // Replicated state.
+    // The following fields are replicated state.
     private final CheckpointFailures failures = new CheckpointFailures();
 
     /** A checkpoint is due until the last checkpoint includes this log index. */
     private long requestedIndex;
 
-    // Local to this member.
+    // The following fields are local to this member, and are not replicated.
     private final NavigableMap<Long, PendingCall> callers = new TreeMap<>();
     private boolean isAwaitedByReplica;
     private long chargedBytes;
@@ -199,7 +199,7 @@ final class Checkpoints {
         chargedBytes = bytes;
     }
 
-    /** How large the state may become. */
+    /** Returns the maximum size of this service's state that the memory budget currently allows, in bytes. */
     long budgetBytes() {
         return machine.memory().limitBytes(chargedBytes);
     }

@@ -72,7 +72,7 @@ final class Departures {
                 && (leaving.containsValue(true) || leaving.keySet().containsAll(replicas));
     }
 
-    /** The replicas that are not leaving. */
+    /** Returns those of the given replicas whose members are not leaving the group. */
     List<MemberId> staying(List<MemberId> replicas) {
         return leaving.isEmpty()
                 ? replicas

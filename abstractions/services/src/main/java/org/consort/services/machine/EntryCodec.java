@@ -29,7 +29,7 @@ final class EntryCodec {
 
     static final int VOTES = 10;
 
-    /** A user asks for a checkpoint. */
+    /** The kind of log entry with which a user requests a checkpoint. */
     static final int CHECKPOINT = 11;
 
     /**

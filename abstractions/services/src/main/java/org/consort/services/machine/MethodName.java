@@ -57,7 +57,7 @@ record MethodName(String signature, String alias) {
         return signature.startsWith(JSON);
     }
 
-    /** The keys under which an object offers this method. */
+    /** Returns the keys under which this method can be looked up: its signature, and its alias if it has one. */
     List<String> keys() {
         return alias.isEmpty() ? List.of(signature) : List.of(signature, alias);
     }
@@ -68,7 +68,7 @@ record MethodName(String signature, String alias) {
         return Optional.ofNullable(exact == null ? methods.get(alias) : exact);
     }
 
-    /** The name without the types of the parameters. */
+    /** Returns the method's name without its parameter types. */
     String simpleName() {
         return toString().split("\\(", 2)[0];
     }

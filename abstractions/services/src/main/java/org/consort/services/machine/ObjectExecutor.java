@@ -144,7 +144,10 @@ final class ObjectExecutor {
         post(operation.isCall() ? "execute a call" : "apply a change", () -> apply(operation, false));
     }
 
-    /** Applies a change that contains the whole state. */
+    /**
+     * Replaces the object's state with the complete state that a change contains. An earlier such load that has not
+     * started yet is skipped.
+     */
     void replace(ServiceOperation change, Checkpoint whole) {
         skippableLoad.ifPresent(isSuperseded -> isSuperseded.set(true));
         AtomicBoolean isSuperseded = new AtomicBoolean();

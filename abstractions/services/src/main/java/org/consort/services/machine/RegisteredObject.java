@@ -105,12 +105,12 @@ final class RegisteredObject {
         return isClosed.get();
     }
 
-    /** Sets how {@link #close} saves the last checkpoint. */
+    /** Sets the function that {@link #close} calls to save the object's last checkpoint. */
     void onClose(Supplier<Optional<ObjectExecutor.Saved>> save) {
         saveAtClose = save;
     }
 
-    /** Removes and returns what {@link #close} has saved. */
+    /** Removes and returns the checkpoint that {@link #close} has saved, if any. */
     Optional<ObjectExecutor.Saved> takeLastSave() {
         Optional<ObjectExecutor.Saved> taken = lastSave;
         lastSave = Optional.empty();

@@ -51,7 +51,7 @@ final class ReplicatedService implements ReplicationContext {
     private List<OfferedMethods> methods = List.of();
     private Set<Integer> components = Set.of();
 
-    // Local to this member.
+    // The following fields are local to this member, and are not replicated.
     private final WaitingCallers callers;
     private final AtomicLong mismatches = new AtomicLong();
     private Optional<String> refusal = Optional.empty();
@@ -105,7 +105,7 @@ final class ReplicatedService implements ReplicationContext {
         return replicas;
     }
 
-    /** The members whose objects serve, longest-serving first. */
+    /** Returns the members whose objects serve calls, with the longest-serving member first. */
     List<MemberId> serving() {
         return serving;
     }

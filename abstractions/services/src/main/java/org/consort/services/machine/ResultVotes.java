@@ -32,12 +32,12 @@ final class ResultVotes {
     private long confirmedIndex;
     private long digest;
 
-    /** The index of the last confirmed call. */
+    /** Returns the log index of the last call whose result the replicas' votes have confirmed. */
     long confirmedIndex() {
         return confirmedIndex;
     }
 
-    /** The digest of the last confirmed call. */
+    /** Returns the hash of the results of all calls up to the last confirmed call. */
     long digest() {
         return digest;
     }

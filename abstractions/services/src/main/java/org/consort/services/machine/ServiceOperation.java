@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceOperation {
 
-    /** The heap that an operation takes besides its bytes. */
+    /** The heap memory that each operation takes in addition to its payload, in bytes. */
     static final int OVERHEAD_BYTES = 96;
 
     private final long index;
@@ -68,7 +68,7 @@ final class ServiceOperation {
         return Long.rotateLeft(value * 0x9e3779b97f4a7c15L, 29);
     }
 
-    /** The position in the log. */
+    /** Returns the log index of this operation. */
     long index() {
         return index;
     }

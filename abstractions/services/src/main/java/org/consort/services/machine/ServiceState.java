@@ -92,7 +92,10 @@ final class ServiceState {
         return operationBytes;
     }
 
-    /** The {@link ServiceOperation#history()} of the last operation. */
+    /**
+     * Returns the {@link ServiceOperation#history()} hash of the last operation, or the checkpoint's hash if no
+     * operation follows the checkpoint.
+     */
     long history() {
         return operations.isEmpty()
                 ? checkpoint.history()

@@ -364,7 +364,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 + "', which isn't installed on this node: install it; installed algorithms: " + registry.algorithms();
     }
 
-    /** The algorithm of this name, which must be installed. */
+    /** Returns the replication algorithm with the given name. The algorithm must be installed. */
     ReplicationAlgorithm algorithm(String name) {
         return registry.algorithm(name).orElseThrow();
     }

@@ -23,7 +23,7 @@ record StandbyStatus(State state, String message) {
         WAITING,
         /** The node is ready, but the rollout is not going as expected. */
         UNEXPECTED,
-        /** The replica's release is taking over. */
+        /** The replica's release is taking over the service from another release. */
         TAKING_OVER,
         /** The replica's release should serve, but cannot obtain the state until an operator intervenes. */
         BLOCKED

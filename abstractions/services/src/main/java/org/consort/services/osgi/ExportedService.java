@@ -45,7 +45,7 @@ record ExportedService(
     static final String STATELESS = "consort.service.stateless";
     static final String RELEASE = "consort.service.release";
 
-    /** The properties that the framework sets for each service. */
+    /** The service properties that the OSGi framework itself sets on every service. */
     private static final Set<String> OF_FRAMEWORK =
             Set.of(Constants.OBJECTCLASS, Constants.SERVICE_ID, Constants.SERVICE_BUNDLEID, Constants.SERVICE_SCOPE);
 

@@ -18,7 +18,7 @@ final class Intents {
     /** The intent for methods that return a future or a promise. */
     static final String ASYNC = "osgi.async";
 
-    /** The property with the intents that a service provides. */
+    /** The name of the service property that lists the intents that a service provides. */
     static final String PROVIDED = "service.intents";
 
     static final String TIMEOUT = BASIC + ".timeout";

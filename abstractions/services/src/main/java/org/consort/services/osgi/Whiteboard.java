@@ -67,7 +67,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
     private final Map<ExportedObject, Registration> registered = new ConcurrentHashMap<>();
     private final Map<String, ImportedServices> imports = new ConcurrentHashMap<>();
 
-    /** Starts to track services. */
+    /** Starts to track the OSGi services that are to be exported. */
     @Activate
     public Whiteboard(BundleContext bundles) throws InvalidSyntaxException {
         this.bundles = bundles;
@@ -75,7 +75,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
         tracker.open();
     }
 
-    /** Withdraws all objects and proxies. */
+    /** Withdraws all exported objects, and the proxies of all imported services. */
     @Deactivate
     public void close() {
         tracker.close();
@@ -145,7 +145,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
         }
     }
 
-    /** Registers an exported service. */
+    /** Exports an OSGi service that the tracker has found, by registering it as a replicated service. */
     @Override
     public Object addingService(ServiceReference<Object> reference) {
         Object object = bundles.getService(reference);

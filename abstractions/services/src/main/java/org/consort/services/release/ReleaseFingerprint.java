@@ -95,7 +95,9 @@ public final class ReleaseFingerprint {
         return hash(fingerprint.code) + "-" + hash(fingerprint.parameters);
     }
 
-    /** Whether both names are fingerprints of the same code. */
+    /**
+     * Returns true if both release names are fingerprints with the same code hash. Their parameter hashes may differ.
+     */
     public static boolean haveSameCode(String release, String other) {
         return release.matches("\\p{XDigit}{8}-\\p{XDigit}{8}")
                 && release.regionMatches(0, other, 0, release.indexOf('-') + 1);

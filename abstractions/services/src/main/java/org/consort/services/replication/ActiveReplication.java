@@ -46,7 +46,7 @@ final class ActiveReplication implements Replication {
 
     private List<MemberId> replicas = List.of();
 
-    // Local to this member.
+    // The following fields are local to this member, and are not replicated.
     private final Map<Long, ByteBuffer> results = new HashMap<>();
     private int resultBytes;
 

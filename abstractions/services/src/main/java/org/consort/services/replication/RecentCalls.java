@@ -67,7 +67,7 @@ final class RecentCalls {
         return slot < 0 ? Optional.empty() : Optional.ofNullable(results[slot]);
     }
 
-    /** Visits the calls with their origins, oldest first. */
+    /** Passes each recent call, and the member that made it, to the action, oldest call first. */
     void forEach(BiConsumer<Long, MemberId> action) {
         for (int age = 0; age < CALLS; age++) {
             int slot = (nextCall + age) % CALLS;

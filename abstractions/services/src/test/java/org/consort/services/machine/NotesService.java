@@ -21,7 +21,7 @@ interface NotesService {
      */
     CompletableFuture<Void> fail(String how) throws OverdrawnException;
 
-    /** An exception that the interface declares. */
+    /** A checked exception that a method of the service interface declares. */
     final class OverdrawnException extends Exception {
         private static final long serialVersionUID = 1L;
 

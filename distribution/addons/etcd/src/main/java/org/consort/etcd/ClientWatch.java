@@ -352,7 +352,7 @@ final class ClientWatch {
                     }
                 });
             } catch (RejectedExecutionException e) {
-                // The server has stopped.
+                // The event loop rejects the task because the server has stopped.
                 hasOverflowed = true;
             }
         }

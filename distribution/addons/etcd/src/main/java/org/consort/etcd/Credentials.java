@@ -18,7 +18,7 @@ record Credentials(String token, String commonName, Instant shownAt) {
         token = token.startsWith(BEARER) ? token.substring(BEARER.length()) : token;
     }
 
-    /** Omits the token. */
+    /** Returns a description that omits the authentication token. */
     @Override
     public String toString() {
         return "Credentials[" + commonName + "]";

@@ -70,7 +70,7 @@ public final class EtcdComponent {
                 text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
     }
 
-    /** Closes the port. */
+    /** Stops the etcd server, which closes its client port. */
     @Deactivate
     public void close() {
         server.close();

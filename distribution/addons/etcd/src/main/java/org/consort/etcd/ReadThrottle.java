@@ -60,7 +60,7 @@ final class ReadThrottle extends ChannelInboundHandlerAdapter {
             context.fireChannelRead(bytes);
         } else {
             waiting.add(new Input(context, bytes));
-            // Read no more from this connection in this pass.
+            // Stop reading from this connection for now, because its input has to wait in the queue.
             context.channel().config().setAutoRead(false);
             schedule(context.executor());
         }

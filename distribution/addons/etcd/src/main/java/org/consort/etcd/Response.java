@@ -34,7 +34,7 @@ final class Response<M extends Message> {
          */
         void begin(Response<?> part, Optional<Response<?>> parent, boolean isFirst) throws IOException;
 
-        /** Writes the end of a part, after its items. */
+        /** Writes the end of a part (the whole response or a nested item), after the part's items. */
         default void end(Response<?> part, boolean isWhole) {}
     }
 
@@ -78,7 +78,7 @@ final class Response<M extends Message> {
         return size;
     }
 
-    /** Builds the whole message. */
+    /** Builds the complete response message in memory, with all its items. */
     M message() {
         return builtUpTo(Long.MAX_VALUE).head;
     }
@@ -129,7 +129,9 @@ final class Response<M extends Message> {
             return hasBegun && levels.isEmpty();
         }
 
-        /** Writes the beginning or the end of one part. */
+        /**
+         * Advances the cursor by one step, which encodes either the beginning or the end of one part of the response.
+         */
         void advance(Encoder encoder) {
             Level level = levels.peek();
             if (level != null && !level.items().hasNext()) {

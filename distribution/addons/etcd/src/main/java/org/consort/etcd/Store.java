@@ -45,7 +45,7 @@ final class Store {
     /** The table with the users and roles. It has one row for each table that is served. */
     static final String AUTH = "etcd.auth";
 
-    /** The table with the URLs of the members. */
+    /** The name of the table that holds the URLs of the members. */
     static final String MEMBERS = "etcd.members";
 
     static final long JOIN_POLL_MILLIS = 250;

@@ -25,7 +25,7 @@ import org.consort.etcd.proto.WatchResponse;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Locks, elections, and the leases that they depend on. */
+/** Tests locks, elections, and the leases that they depend on. */
 class ElectionTest extends ThreeServers {
 
     private TestClient.Exchange<WatchResponse> keys;

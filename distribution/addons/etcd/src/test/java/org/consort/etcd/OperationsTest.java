@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Probes, metrics, and the renewal of certificates. */
+/** Tests health probes, metrics, and the renewal of certificates. */
 @Tag("full")
 class OperationsTest extends ThreeServers {
 

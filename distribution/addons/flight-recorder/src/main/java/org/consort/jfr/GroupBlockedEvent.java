@@ -21,7 +21,7 @@ final class GroupBlockedEvent extends Event {
     @Label("Why")
     String why = "";
 
-    /** Begins the event; {@link #commit} ends it. */
+    /** Creates the event and starts its timing; {@link #commit} ends it. */
     static GroupBlockedEvent begun(String group, String why) {
         GroupBlockedEvent event = new GroupBlockedEvent();
         event.group = group;

@@ -10,7 +10,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 
-/** Records the events of every group of the container. */
+/** Records Flight Recorder events for every group in the container. */
 @Component(immediate = true)
 public final class RecorderComponent {
 

@@ -1,4 +1,4 @@
-/** Stores ShedLock's locks in a group. */
+/** A lock provider for ShedLock that stores the locks in a Consort group. */
 @Export
 @Version("0.1.0")
 @NullMarked

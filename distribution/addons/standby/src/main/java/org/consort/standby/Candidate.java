@@ -44,7 +44,10 @@ final class Candidate {
     private long retryAtMillis;
     private String lastMessage = "";
 
-    /** Checks the arguments, the machine and the group. */
+    /**
+     * Creates a candidate for running a standby service, after checking that the arguments are valid and that this
+     * machine and the group are suitable.
+     */
     Candidate(Endpoint node, CommandLine line) throws IOException, InterruptedException {
         settings = StandbySettings.of(line);
         if (line.has("--at") && !line.has("--name")) {

@@ -68,11 +68,11 @@ public final class StandbyHandOver implements Function<Duration, Optional<String
         }
         Drain drain = new Drain(group, database);
         drains.put(group, drain);
-        // If the deletion fails, the row expires by itself.
+        // If the row that marks this node as stopping can't be deleted, it expires by itself.
         group.joined().thenRun(drain::undo);
     }
 
-    /** Removes a group. */
+    /** Stops tracking a group whose OSGi service has been unregistered. */
     public void removeGroup(OpenGroup open) {
         drains.remove(open.group());
     }

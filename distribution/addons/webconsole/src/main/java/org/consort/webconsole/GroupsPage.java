@@ -51,13 +51,13 @@ public final class GroupsPage extends AbstractServlet {
         this.configurations = configurations;
     }
 
-    /** Adds a group. */
+    /** Adds a group to the groups that this page shows. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(OpenGroup open) {
         groups.add(open.group());
     }
 
-    /** Removes a group. */
+    /** Removes a group from the groups that this page shows. */
     public void removeGroup(OpenGroup open) {
         groups.remove(open.group());
     }

@@ -39,7 +39,7 @@ final class StartupServer implements Closeable {
     /** The open client connections, oldest first. */
     private final Queue<SocketChannel> clients = new ArrayDeque<>();
 
-    /** Uses the address that {@code org.consort.http.cfg} configures. */
+    /** Creates a server for the HTTP address that is configured in the given {@code org.consort.http.cfg}. */
     StartupServer(Path configuration) {
         this.configuration = configuration;
     }

@@ -27,7 +27,7 @@ public final class GroupComponent {
     private final ConfiguredGroup group;
     private final ConfigurationUpdates updates;
 
-    /** Joins the group, or reports why it can't. */
+    /** Joins the configured group, or reports why the node can't join it. */
     @Activate
     public GroupComponent(BundleContext bundles, @Reference NodeComponent node, Map<String, Object> properties) {
         ConfiguredGroup orphan = node.orphans.remove(NodeComponent.groupName(properties));

@@ -85,7 +85,7 @@ public final class GroupConfiguration {
         return new ProtocolStack(protocol, value(given, "transport"), own.values());
     }
 
-    /** Returns true if the configuration specifies the given stack. */
+    /** Returns true if the configuration specifies exactly the given protocol stack. */
     static boolean hasStack(Map<String, String> given, ProtocolStack running) {
         return stack(given).equals(running);
     }
@@ -141,7 +141,9 @@ public final class GroupConfiguration {
         return key.equals("security") || key.startsWith("security.");
     }
 
-    /** The weakest security level that a valid configuration accepts. */
+    /**
+     * Returns the weakest security level that a node with this configuration accepts. The configuration must be valid.
+     */
     static SecurityLevel minimumLevel(Map<String, String> given) {
         Settings settings = new Settings("", read(given).settings());
         return settings.choice("security.transition", settings.choice("security", SecurityLevel.NONE));

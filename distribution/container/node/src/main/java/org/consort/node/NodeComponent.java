@@ -170,7 +170,7 @@ public final class NodeComponent {
         return modules;
     }
 
-    /** Adds a transport. */
+    /** Adds a transport service to the modules that this node's groups can use. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -185,7 +185,7 @@ public final class NodeComponent {
         modules.remove(transport);
     }
 
-    /** Adds a protocol. */
+    /** Adds a protocol factory to the modules that this node's groups can use. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
@@ -199,7 +199,7 @@ public final class NodeComponent {
         modules.remove(protocol);
     }
 
-    /** Adds a model. */
+    /** Adds a model factory to the modules that this node's groups can use. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,

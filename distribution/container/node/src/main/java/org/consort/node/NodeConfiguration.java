@@ -68,7 +68,7 @@ public final class NodeConfiguration {
      */
     private Map<String, String> deferred = Map.of();
 
-    /** Applies the first version. */
+    /** Applies the node's initial configuration. */
     @Activate
     public NodeConfiguration(BundleContext bundles, Map<String, Object> properties) {
         this.bundles = bundles;
@@ -76,13 +76,13 @@ public final class NodeConfiguration {
         configuration.apply();
     }
 
-    /** Applies a later version. */
+    /** Applies a changed configuration of the node. */
     @Modified
     public void modified(Map<String, Object> properties) {
         configuration.update(properties);
     }
 
-    /** Stops following the configuration. The node keeps running. */
+    /** Stops applying changes of the configuration. The node keeps running. */
     @Deactivate
     public void deactivate() {
         configuration.close();

@@ -69,7 +69,7 @@ public final class DeferredHttpStart {
         }
     }
 
-    /** Stops waiting. */
+    /** Stops the thread that waits for the groups to form before it starts the deferred bundles. */
     @Deactivate
     public void stop() {
         stopped = true;

@@ -41,7 +41,7 @@ public final class FailedParts {
 
     private volatile boolean stopped;
 
-    /** Starts to poll, on a separate thread. */
+    /** Starts a thread that periodically looks for failed components and restarts them. */
     @Activate
     public FailedParts(@Reference ServiceComponentRuntime components, @Reference ConfigurationAdmin configurations) {
         this.components = components;
@@ -49,7 +49,7 @@ public final class FailedParts {
         thread.start();
     }
 
-    /** Stops polling. */
+    /** Stops the thread that looks for failed components. */
     @Deactivate
     public void stop() {
         stopped = true;

@@ -31,7 +31,7 @@ final class ShellSocket {
     private static final Logger LOG = LoggerFactory.getLogger(ShellSocket.class);
     private static final int MOST_SESSIONS = 64;
 
-    /** The command that {@code consort start} runs first. */
+    /** The first shell command that {@code consort start} runs. The server waits until this command is registered. */
     private static final String FIRST_COMMAND = "consort:status";
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);

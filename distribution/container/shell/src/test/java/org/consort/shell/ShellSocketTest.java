@@ -50,7 +50,7 @@ class ShellSocketTest {
                 return new PrintStream(OutputStream.nullOutputStream());
             } else if (method.getName().equals("execute")) {
                 executed.add(given[0].toString());
-                // This command throws, because it has not been confirmed.
+                // This command throws, because the user has not confirmed dropping the table.
                 new CommandRunner(CommandCatalogue.CORE, List.of("db", "drop", "t"), "")
                         .run((request, lines) -> 0, home, System.out);
             }

@@ -31,7 +31,7 @@ final class DemoResult {
         gaps.computeIfAbsent(when, any -> new ArrayList<>()).add(member + " " + millis(micros));
     }
 
-    /** Formats the length of a gap. */
+    /** Formats a gap between deliveries, given in microseconds, as milliseconds. Returns "none" for 0. */
     static String millis(long micros) {
         return micros == 0 ? "none" : String.format(Locale.ROOT, "%.1f ms", micros / 1000.0);
     }
@@ -55,7 +55,7 @@ final class DemoResult {
         measurements.add("resubmitted  " + InputText.count(feeder.resubmitted()) + " that had not reached the log");
     }
 
-    /** Whether all members reported the same history head. */
+    /** Returns true if all members reported the same head (latest position) of their histories. */
     boolean sameHeads(List<ObservedMember> all) {
         return all.stream()
                         .map(member -> answer(member)[1] + answer(member)[2])

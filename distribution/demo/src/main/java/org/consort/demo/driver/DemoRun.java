@@ -130,7 +130,7 @@ final class DemoRun implements AutoCloseable {
                 () -> left.stream().allMatch(member -> member.answers().contains("staying")));
     }
 
-    /** Runs the loop for a time. */
+    /** Runs the driver's main loop for the given number of seconds. */
     void runFor(double seconds) throws InterruptedException {
         long end = System.nanoTime() + (long) (seconds * 1e9);
         while (System.nanoTime() < end) {

@@ -53,7 +53,7 @@ final class LineFeeder {
         ceiling = part;
     }
 
-    /** Assigns the lines that are due to the members. */
+    /** Distributes the input lines that are due by now among the members that are up. */
     void feed(Collection<ObservedMember> members, long nowNanos) {
         List<ObservedMember> ready =
                 members.stream().filter(ObservedMember::isUp).toList();

@@ -75,7 +75,7 @@ final class Screen {
         return parts;
     }
 
-    /** Redraws the members, if that is due. */
+    /** Shows the status of the members, unless it was already shown within the refresh interval. */
     void show(Collection<ObservedMember> members, LineFeeder feeder, long nowNanos) {
         if (nowNanos - shownNanos < (live ? LIVE_NANOS : PLAIN_NANOS)) {
             return;

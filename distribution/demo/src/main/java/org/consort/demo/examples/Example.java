@@ -8,7 +8,7 @@ import org.consort.GroupSettings;
 import org.consort.Node;
 import org.consort.NodeSettings;
 
-/** What one member of an example does. */
+/** The code that each member runs in an example program. */
 @FunctionalInterface
 interface Example {
 

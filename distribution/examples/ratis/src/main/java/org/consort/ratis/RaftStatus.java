@@ -22,7 +22,10 @@ record RaftStatus(
         return leader.filter(member::equals).isPresent();
     }
 
-    /** Whether the voters have a quorum without these members. */
+    /**
+     * Returns true if a majority of the voters remains without the given members. While the voters are being changed,
+     * this must hold for both the old and the new voters.
+     */
     boolean hasQuorumWithout(Set<MemberId> absent) {
         return Stream.of(voters, oldVoters)
                 .allMatch(half -> half.isEmpty()

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.MemberId;
 
-/** The threads that call Ratis, whose methods block. Thread-safe. */
+/** The worker threads that call Ratis, because its methods block. This class is thread-safe. */
 final class Workers {
 
     private static final int SHUTDOWN_SECONDS = 5;

@@ -74,7 +74,7 @@ public final class ApiRequest {
                 : Optional.empty();
     }
 
-    /** The group that the path names. */
+    /** Returns the group that is named in the request's path. */
     public Group group() {
         if (group == null) {
             group = node.group(variable("group"));
@@ -202,7 +202,7 @@ public final class ApiRequest {
         return await(future, timeout());
     }
 
-    /** Waits for a result, at most for this time. */
+    /** Waits at most {@code longest} for the future's result. Returns empty if the wait times out. */
     public <T> Optional<T> await(CompletableFuture<T> future, Duration longest) throws InterruptedException {
         try {
             return Optional.of(caller.within(future, longest).get());

@@ -40,7 +40,7 @@ public record ApiResponse(int status, String type, Object content, Map<String, S
         return of(new PendingBody(response, giveUp));
     }
 
-    /** A response that is written while it is produced. */
+    /** Returns a successful response whose body is streamed to the client as it is produced. */
     public static ApiResponse stream(String type, StreamedBody body) {
         return new ApiResponse(OK, type, body, Map.of());
     }

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.consort.spi.access.Role;
 
-/** The sender of a request, and its connection. */
+/** The client that sent a request, together with the client's connection. */
 public interface Caller {
 
     /** Returns true if the caller has authenticated itself. */

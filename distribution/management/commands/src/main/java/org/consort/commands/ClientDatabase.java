@@ -34,7 +34,7 @@ public final class ClientDatabase {
     private final ApiRequest request;
     private final Database database;
 
-    /** Reads one revision of a table. */
+    /** Reads a table as it was at one revision. */
     public interface TableReader {
 
         /** Returns the revision that this reader reads. */

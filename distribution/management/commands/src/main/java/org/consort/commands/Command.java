@@ -127,7 +127,7 @@ public final class Command {
         return this;
     }
 
-    /** Sets the arguments of the example in the help. */
+    /** Sets the arguments that the help text shows in this command's example. */
     public Command example(String arguments) {
         example = arguments;
         return this;

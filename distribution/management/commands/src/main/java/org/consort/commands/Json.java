@@ -200,7 +200,7 @@ public final class Json {
                             .decode(bytes.duplicate())
                             .toString());
         } catch (CharacterCodingException e) {
-            // Not valid UTF-8.
+            // The bytes are not valid UTF-8, so encode them as base64.
             facts.put(
                     "base64",
                     new String(Base64.getEncoder().encode(bytes.duplicate()).array(), StandardCharsets.US_ASCII));

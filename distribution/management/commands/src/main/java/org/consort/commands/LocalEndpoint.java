@@ -37,7 +37,7 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
         return exchange(request, request.upload().orElse(new ByteArrayInputStream(body)), body.length, out);
     }
 
-    /** Executes a request whose body is still arriving. */
+    /** Executes a request whose body is read from a stream, and writes the response's body to {@code out}. */
     public int exchange(Request request, InputStream body, int bodyBytes, OutputStream out) throws IOException {
         ApiResponse response = respond(new LocalCaller(request, body, isDisconnected), bodyBytes);
         if (response.content() instanceof StreamedBody stream) {

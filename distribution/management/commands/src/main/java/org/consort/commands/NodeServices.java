@@ -66,7 +66,7 @@ public final class NodeServices {
         groups.put(group, new Tracked(history, group.listen(history)));
     }
 
-    /** Removes a group. */
+    /** Stops tracking a group, and closes the listener that was registered with the group. */
     public void removeGroup(OpenGroup open) {
         Optional.ofNullable(groups.remove(open.group()))
                 .ifPresent(tracked -> tracked.listener().close());

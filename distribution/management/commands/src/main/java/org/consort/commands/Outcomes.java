@@ -33,7 +33,9 @@ public final class Outcomes {
         throw problem((Outcome.Failure<T>) reply);
     }
 
-    /** Converts the failure of a request to a problem. */
+    /**
+     * Converts the failed outcome of a group request to the {@code Problem} (error response) that the client receives.
+     */
     static Problem problem(Outcome.Failure<?> failure) {
         if (failure instanceof Outcome.Rejected<?> no) {
             return Refusals.refused(no.errorCode().name(), no.detail());

@@ -65,7 +65,7 @@ public final class Problem extends RuntimeException {
         return new Problem(INTERNAL, "failed", "internal server error; the server's log has the details: " + cause);
     }
 
-    /** Adds a field to the response. */
+    /** Adds a field to the JSON body of the error response. */
     public Problem with(String name, Object value) {
         facts.put(name, value);
         return this;

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  */
 public final class ProgressResponse {
 
-    /** The work of the request. */
+    /** The long-running work that a request performs while it reports progress to the client. */
     public interface Work {
         /**
          * Does the work and returns its result. Reporting an empty progress line keeps the client and any proxy from

@@ -32,11 +32,11 @@ public record Route(
         boolean isLocalOnly,
         Handler handler) {
 
-    /** How long a request occupies a thread. */
+    /** Classifies routes by how long their requests occupy a server thread. */
     public enum Load {
         /** The handler answers immediately from this node's local state. */
         LOCAL,
-        /** The handler waits for the group. */
+        /** The handler blocks while it waits for a reply from the group. */
         GROUP,
         /**
          * The handler waits for the group, but operators need the route most when other requests are stuck on an

@@ -12,7 +12,7 @@ public final class TextTable {
 
     private final List<List<String>> rows = new ArrayList<>();
 
-    /** Creates a table without rows. */
+    /** Creates a table that has only a header row, with the given column names in upper case. */
     public TextTable(List<String> names) {
         rows.add(names.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     }

@@ -9,7 +9,7 @@ import org.consort.database.LockHandle;
 import org.consort.database.Transaction;
 import org.consort.internal.NameSuggestions;
 
-/** Parses a transaction in JSON. */
+/** Parses the JSON representation of a database transaction. */
 final class TransactionJson {
 
     private static final List<String> VERBS =

@@ -26,7 +26,7 @@ public final class Console {
                 Servlet.class, new Pages(node), new Hashtable<>(Map.of("osgi.http.whiteboard.servlet.pattern", PATHS)));
     }
 
-    /** Removes the page. */
+    /** Unregisters the console's web page. */
     @Deactivate
     public void close() {
         registration.unregister();

@@ -22,7 +22,7 @@ final class AcceptedSockets implements SelectorManager.AcceptListener, LifeCycle
 
     private AcceptedSockets() {}
 
-    /** Watches a connector that has not started yet. */
+    /** Starts to track the sockets that a connector accepts. The connector must not have started yet. */
     static void install(ServerConnector connector) {
         connector.getSelectorManager().addEventListener(new AcceptedSockets());
         connector.addEventListener(new LifeCycle.Listener() {

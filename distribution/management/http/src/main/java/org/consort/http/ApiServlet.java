@@ -133,13 +133,13 @@ final class ApiServlet extends HttpServlet {
         return Refusals.unknown("the server is stopping").response();
     }
 
-    /** Adds a group. */
+    /** Registers a group with the servlet's pulse and event streams. */
     void add(Group group) {
         pulses.add(group);
         streams.add(group);
     }
 
-    /** Removes a group. */
+    /** Unregisters a group from the servlet's pulse and event streams. */
     void remove(Group group) {
         pulses.remove(group);
         streams.remove(group);

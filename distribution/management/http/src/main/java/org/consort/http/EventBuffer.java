@@ -307,7 +307,7 @@ final class EventBuffer implements GroupListener {
         }
     }
 
-    /** Returns the receipt of the last event. */
+    /** Returns the receipt (log position) of the last event. */
     Receipt last() {
         lock.lock();
         try {

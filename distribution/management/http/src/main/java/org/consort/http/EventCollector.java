@@ -89,7 +89,7 @@ final class EventCollector implements GroupListener {
         return isComplete;
     }
 
-    /** Removes a reader. */
+    /** Records that one reader has stopped reading the events. */
     void left() {
         lock.lock();
         try {

@@ -34,7 +34,7 @@ final class EventStreams {
         this.keepsEvents = bounds.keepsEvents();
     }
 
-    /** Adds a group. */
+    /** Starts to collect a group's events immediately, if this server is configured to keep events. */
     void add(Group group) {
         if (keepsEvents) {
             collectors.computeIfAbsent(group, EventCollector::new).keep();
@@ -42,7 +42,7 @@ final class EventStreams {
     }
 
     Route route() {
-        // A HEAD request gets no stream.
+        // This handler answers with an empty object, because a HEAD request must not open an event stream.
         return Route.of("GET", PATH, request -> ApiResponse.of(Map.of()))
                 .query("after")
                 .role(Role.WRITE);
@@ -118,7 +118,7 @@ final class EventStreams {
                         Optional.ofNullable(request.getHeader("Last-Event-ID")).map(EventId::parse));
     }
 
-    /** Removes a group. */
+    /** Stops collecting a group's events. */
     void remove(Group group) {
         EventCollector collector = collectors.remove(group);
         if (collector != null) {

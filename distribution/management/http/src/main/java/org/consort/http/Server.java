@@ -75,13 +75,13 @@ public final class Server {
         this.bundles = bundles;
     }
 
-    /** Adds a group. */
+    /** Passes a group whose OSGi service has been registered to the API servlet. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(OpenGroup open) {
         servlet.add(open.group());
     }
 
-    /** Removes a group. */
+    /** Removes a group whose OSGi service has been unregistered from the API servlet. */
     public void removeGroup(OpenGroup open) {
         servlet.remove(open.group());
     }

@@ -293,7 +293,8 @@ class AccessMatrixTest {
                     case "isUserInRole" ->
                         Role.valueOf(client.name())
                                 .includes(Role.of((String) arguments[0]).orElseThrow());
-                    // The client does not run as this process's user.
+                    // Make the request look proxied, so that the client does not count as the user who runs this
+                    // process.
                     case "getHeader" -> arguments[0].equals("X-Forwarded-For") ? "127.0.0.1" : null;
                     default -> throw new AssertionError(method);
                 });

@@ -49,25 +49,25 @@ public final class Monitoring {
         this.configurations = configurations;
     }
 
-    /** Adds a group. */
+    /** Starts to monitor a group. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(OpenGroup open) {
         node.groups().add(open.group());
     }
 
-    /** Removes a group. */
+    /** Stops monitoring a group. */
     public void removeGroup(OpenGroup open) {
         node.groups().remove(open.group());
     }
 
-    /** Adds a transport. */
+    /** Starts to monitor a transport. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addTransport(Transport transport, Map<String, Object> properties) {
         String name = String.valueOf(properties.getOrDefault("consort.transport.name", transport.type()));
         node.transports().put(transport, name);
     }
 
-    /** Removes a transport. */
+    /** Stops monitoring a transport. */
     public void removeTransport(Transport transport) {
         node.transports().remove(transport);
     }
@@ -86,7 +86,7 @@ public final class Monitoring {
         node.denials().remove(count);
     }
 
-    /** Registers the pages and the checks. */
+    /** Registers the servlets for {@code /metrics} and {@code /health}, and a health check service for each probe. */
     @Activate
     public void open() {
         register(Servlet.class, new MetricsPage(node, watchdog), Map.of(PATTERN, "/metrics"));
@@ -102,7 +102,7 @@ public final class Monitoring {
         registrations.add(bundles.registerService(type, service, new Hashtable<>(properties)));
     }
 
-    /** Unregisters the pages and the checks. */
+    /** Unregisters the servlets and the health check services, and closes the watchdog. */
     @Deactivate
     public void close() {
         registrations.forEach(ServiceRegistration::unregister);

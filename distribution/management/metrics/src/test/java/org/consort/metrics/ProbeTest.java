@@ -135,7 +135,7 @@ class ProbeTest {
                 try {
                     return latch.await(60, TimeUnit.SECONDS);
                 } catch (InterruptedException e) {
-                    // Like waiting for a lock, this can't be interrupted.
+                    // Ignore the interrupt for now, to imitate an uninterruptible wait for a lock.
                     interrupted = true;
                 }
             }

@@ -45,7 +45,7 @@ import org.consort.spi.Blocking;
  */
 public final class Inventory {
 
-    /** The names of the lists. */
+    /** The names of the inventory lists, one for each kind of item that can be listed. */
     public static final List<String> LISTS =
             List.of("elections", "locks", "maps", "queues", "services", "regions", "agreements", "voters");
 

@@ -53,7 +53,7 @@ final class MemberProgram {
     private Thread fileOpener;
     private volatile boolean usesDescriptors;
 
-    /** Held during a write. */
+    /** Held during each write. The command "stop writing" acquires it to pause the writes. */
     private final Semaphore writing = new Semaphore(1);
 
     private MemberProgram(Group group, String node) {

@@ -35,7 +35,7 @@ final class MultiHostGroup implements AutoCloseable {
 
     private final Function<String, List<String>> options;
     private final Map<Integer, NodeProcess> members = new ConcurrentSkipListMap<>();
-    /** The keys of the acknowledged rows, by receipt. */
+    /** The keys of the rows whose writes were acknowledged, by the write's receipt (log position). */
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
     private final Queue<String> contradictions = new ConcurrentLinkedQueue<>();

@@ -26,7 +26,7 @@ public class ClusterNode<M extends StateMachine> extends ModelNode<M> {
     /** While true, the node's submissions fail as not executed, with the reason that the group is busy. */
     public boolean rejects;
 
-    /** While true, the node's submissions wait for {@link #release}. */
+    /** While true, the node's submissions are held back until {@link #release} is called. */
     public boolean holds;
 
     /** The number of log events that this node has applied. */
@@ -94,7 +94,7 @@ public class ClusterNode<M extends StateMachine> extends ModelNode<M> {
         }
     }
 
-    /** Returns a copy of a borrowed payload. */
+    /** Returns a copy of a payload whose buffer still belongs to the caller. */
     protected static ByteBuffer copy(ByteBuffer payload) {
         return ByteBuffer.allocate(payload.remaining()).put(payload.duplicate()).flip();
     }

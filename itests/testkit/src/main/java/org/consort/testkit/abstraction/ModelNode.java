@@ -42,7 +42,7 @@ public class ModelNode<M extends StateMachine> extends RecordingContext {
         takeRefused().forEach(this::submitUntilOrdered);
     }
 
-    /** Ends the incarnation, and stops the state machine. */
+    /** Ends this member's incarnation in the test context, and then stops the state machine. */
     public void stop() {
         end();
         machine.stop();

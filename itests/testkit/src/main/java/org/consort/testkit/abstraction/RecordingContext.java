@@ -43,7 +43,7 @@ public class RecordingContext implements StateMachineContext {
     private final List<ByteBuffer> refused = new ArrayList<>();
     private long nanos;
 
-    /** Creates the context of a machine in this group. */
+    /** Creates the context for a state machine in the given group. */
     public RecordingContext(Group group) {
         this.group = group;
     }
@@ -65,7 +65,7 @@ public class RecordingContext implements StateMachineContext {
         readers.clear();
     }
 
-    /** True after {@link #end}. */
+    /** Returns true once {@link #end} has been called. */
     public boolean isOver() {
         return over;
     }

@@ -38,7 +38,7 @@ final class TestedModel {
     private Optional<Incarnation> incarnation = Optional.empty();
     private int incarnations;
 
-    /** Creates a model that has no machine yet. */
+    /** Creates the model under test, without creating its state machine yet. */
     TestedModel(ModelFactory factory, Map<String, String> settings) {
         model = factory.create(new Settings("contract", settings), group);
     }

@@ -46,7 +46,7 @@ public final class UpdatableApi<T> {
         proxy.leave(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "the model is being updated"), results);
     }
 
-    /** Installs the API object of the next version. */
+    /** Makes the proxy forward calls to the API object of the model's next version. */
     public void attach(Object api) {
         proxy.enter(api);
         proxy.serve();

@@ -84,7 +84,7 @@ public final class CallsExactlyOnce {
         all.add(new Seen(who, lineage, List.copyOf(list), called, true));
     }
 
-    /** Records a member's local copy, which may lag behind. */
+    /** Records the contents of a member's local replica, which may be stale. */
     public void holds(String who, String lineage, List<String> list) {
         all.add(new Seen(who, lineage, List.copyOf(list), 0, false));
     }

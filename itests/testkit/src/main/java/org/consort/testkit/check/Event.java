@@ -7,7 +7,7 @@ import org.consort.View;
 /** An event at one process. A history is ordered by virtual time. */
 public sealed interface Event {
 
-    /** The process: one incarnation of a node. */
+    /** Returns the process (one incarnation of a node) at which the event occurred. */
     MemberId at();
 
     /** The application submitted a message. */

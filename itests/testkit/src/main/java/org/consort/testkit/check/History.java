@@ -40,7 +40,7 @@ public final class History {
     private int stepFrom;
     private int newTimelineAt = -1;
 
-    /** Creates an empty history. */
+    /** Creates an empty history that will be checked under the given assumptions. */
     public History(Rules rules) {
         this.rules = rules;
     }

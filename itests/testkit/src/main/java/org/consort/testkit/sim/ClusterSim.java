@@ -43,7 +43,7 @@ public final class ClusterSim {
     private static final int TRACE_LINES = Integer.getInteger("consort.trace", 120);
     static final int MAX_NODES = 9;
 
-    /** The seeds that each node is configured with. */
+    /** Selects which seed addresses each node is configured with. */
     public enum SeedLists {
         /** Every node lists all nodes, in the same order. */
         COMPLETE,
@@ -75,7 +75,7 @@ public final class ClusterSim {
             List<String> transports,
             SeedLists seeds) {
 
-        /** Copies the collections. */
+        /** Makes immutable copies of the given collections. */
         public Plan {
             protocols = List.copyOf(protocols);
             abstractions = List.copyOf(abstractions);
@@ -100,7 +100,7 @@ public final class ClusterSim {
             return new Plan(protocols, abstractions, settings, survival, durable, more, seeds);
         }
 
-        /** Returns a copy with other seed lists. */
+        /** Returns a copy of this plan that configures the nodes' seed addresses in the given way. */
         public Plan with(SeedLists lists) {
             return new Plan(protocols, abstractions, settings, survival, durable, transports, lists);
         }

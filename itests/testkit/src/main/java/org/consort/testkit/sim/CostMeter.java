@@ -13,7 +13,7 @@ import org.consort.View;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.testkit.check.Event;
 
-/** The run that measures {@link ProtocolCosts}. */
+/** Runs the simulation that measures the {@link ProtocolCosts}. */
 final class CostMeter {
 
     /** The time allowed for the members to connect and to elect a leader. */

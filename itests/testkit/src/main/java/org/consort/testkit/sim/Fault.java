@@ -35,7 +35,7 @@ public sealed interface Fault {
     /** The network drops all traffic in one direction between two nodes. Both ends notice this only after a delay. */
     record Cut(String from, String to, long millis) implements Fault {}
 
-    /** The network is partitioned into two sides. */
+    /** Partitions the network for the given time, with the named nodes on one side and all other nodes on the other. */
     record Split(Set<String> side, long millis) implements Fault {}
 
     /**
@@ -179,7 +179,7 @@ public sealed interface Fault {
 
     /** A layer of a node. */
     enum Part {
-        /** One of the models. */
+        /** One of the node's models (replicated state machines). */
         MODEL,
         /** The protocol that the group currently uses. */
         PROTOCOL,

@@ -19,7 +19,7 @@ final class LogConflicts {
 
     private final ClusterSim sim;
 
-    /** The timelines in which each node has been. */
+    /** For each node, the timelines (branches of the group's history) that the node has belonged to. */
     private final Map<String, Set<Long>> timelines = new HashMap<>();
 
     private long dueNanos = Long.MAX_VALUE;

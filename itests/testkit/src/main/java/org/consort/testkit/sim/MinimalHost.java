@@ -279,7 +279,7 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         views.add(new Adopted(installed, state, epoch, Map.copyOf(ordinals)));
     }
 
-    // Calls from the network.
+    // The following methods are called by the simulated network.
 
     @Override
     public void arrived(MemberId from, FrameInFlight frame) {
@@ -461,7 +461,7 @@ final class MinimalHost implements VotingContext, BypassContext, EngineContext, 
         call("admit", () -> machine.admit(joiner, now()));
     }
 
-    /** Allocates a slab for a submission. */
+    /** Allocates a slab (byte buffer) for a submitted message. */
     Slab slab(int length) {
         return sim.slabs().make(length);
     }

@@ -16,7 +16,7 @@ public record NetworkConditions(long leastNanos, long mostNanos, double spikeCha
         return new NetworkConditions(VirtualClock.MILLI / 2, 2 * VirtualClock.MILLI, 0, 0, 1 << 20);
     }
 
-    /** Random conditions. */
+    /** Returns randomly chosen network conditions. */
     public static NetworkConditions any(SeededRandom random) {
         long least = random.between(1, 2_000) * 1_000;
         long most = least + random.between(0, 8_000) * 1_000;

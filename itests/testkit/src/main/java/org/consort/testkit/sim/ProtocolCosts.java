@@ -20,10 +20,10 @@ import org.consort.spi.protocol.ProtocolFactory;
  */
 public record ProtocolCosts(double frames, double bytes, double busiestLinkShare, double hops, long crashPauseNanos) {
 
-    /** The delay of a frame: 0.1 ms. */
+    /** The simulated one-way network delay of a frame: 0.1 ms. */
     public static final long HOP_NANOS = 100_000;
 
-    /** The size of a message. */
+    /** The size of each message that is submitted in the measurement. */
     public static final int MESSAGE_BYTES = 1_000;
 
     /** The smallest group that has a majority after a crash. */

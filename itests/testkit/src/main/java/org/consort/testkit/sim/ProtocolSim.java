@@ -297,7 +297,10 @@ public final class ProtocolSim {
         processes.excluded(host);
     }
 
-    /** True if a peer's frames currently reach a process. */
+    /**
+     * Returns true if {@code self} can currently receive frames from {@code peer}: the peer is running and not busy,
+     * and the link is not cut.
+     */
     boolean canReceiveFrom(MemberId self, MemberId peer) {
         return processes
                         .host(peer.name())

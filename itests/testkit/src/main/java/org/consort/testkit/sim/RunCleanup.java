@@ -5,7 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import org.consort.internal.FileTrees;
 
-/** Deletes the files of a run. */
+/** Deletes the directory that holds the files of a simulation run. */
 final class RunCleanup {
 
     private RunCleanup() {}

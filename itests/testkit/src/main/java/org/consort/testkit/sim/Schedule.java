@@ -45,18 +45,18 @@ public record Schedule(
      */
     public record Load(long millis, long gapMicros, int bytes, double atomicShare, long readGapMicros) {
 
-        /** Creates a load without reads. */
+        /** Creates a load that only submits messages, and performs no reads. */
         public Load(long millis, long gapMicros, int bytes, double atomicShare) {
             this(millis, gapMicros, bytes, atomicShare, 0);
         }
 
-        /** Returns a copy with reads at this average interval. */
+        /** Returns a copy of this load that also performs reads, with the given average interval between them. */
         public Load reading(long everyMicros) {
             return new Load(millis, gapMicros, bytes, atomicShare, everyMicros);
         }
     }
 
-    /** Copies the collections. */
+    /** Makes immutable copies of the settings and the faults. */
     public Schedule {
         settings = Map.copyOf(settings);
         faults = List.copyOf(faults);

@@ -31,7 +31,7 @@ public final class Seeds {
         }
     }
 
-    /** Multiplies a count by {@code consort.scale}, and rounds up. */
+    /** Multiplies a count by the system property {@code consort.scale} (1 by default), and rounds up. */
     public static int scaled(int count) {
         String scale = System.getProperty("consort.scale", "1");
         if (!scale.matches("\\d*\\.?\\d+") || Double.parseDouble(scale) == 0) {
@@ -46,7 +46,7 @@ public final class Seeds {
         return Math.max(minimum, scaled(count));
     }
 
-    /** Returns a {@linkplain #scaled scaled} number of fixed seeds. */
+    /** Returns the random seeds from 1 to the {@linkplain #scaled scaled} count, which are the same in every run. */
     public static LongStream fixed(int count) {
         return LongStream.rangeClosed(1, scaled(count));
     }

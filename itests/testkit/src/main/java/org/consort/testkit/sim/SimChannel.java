@@ -344,7 +344,7 @@ final class SimChannel implements Channel, GroupThread, SimEndpoint {
                         context.network.link(this, peer).filter(SimLink::isUp).isPresent());
     }
 
-    /** Resets the links to an address. */
+    /** Disconnects this channel's outgoing links to the given address. */
     void reset(String address) {
         links.forEach((peer, link) -> {
             if (link.address.equals(address)) {

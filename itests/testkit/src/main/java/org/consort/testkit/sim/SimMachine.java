@@ -135,7 +135,7 @@ public final class SimMachine {
         container = Optional.empty();
     }
 
-    /** Ends a pause early. */
+    /** Resumes this machine's process now, if it is paused or slowed down. */
     public void resume() {
         process.ifPresent(SimProcess::restoreSpeed);
     }
@@ -242,7 +242,7 @@ public final class SimMachine {
         disk.unreadable(isBroken);
     }
 
-    /** The group's folder. */
+    /** Returns the simulated disk that holds the group's files on this machine. */
     public Disk disk() {
         return disk;
     }

@@ -136,7 +136,7 @@ final class SimNetwork {
                 .forEach(visitor);
     }
 
-    /** Closes a link. */
+    /** Closes the link from the given endpoint to the given member. */
     void disconnect(SimEndpoint from, MemberId to) {
         disconnect(new Ends(from.over(), from.id(), to));
     }
@@ -208,7 +208,7 @@ final class SimNetwork {
         return bytes * 1_000L * VirtualClock.MILLI / bandwidths.getOrDefault(node, Long.MAX_VALUE);
     }
 
-    /** Undoes one cut. */
+    /** Undoes one cut of the path from one node to another. The path is restored when all of its cuts are undone. */
     void heal(String from, String to) {
         cuts.computeIfPresent(new Path(from, to), (path, count) -> count == 1 ? null : count - 1);
         if (!cuts.containsKey(new Path(from, to))) {
@@ -225,7 +225,7 @@ final class SimNetwork {
         List.copyOf(links.values()).forEach(link -> link.capacity(1 << 20));
     }
 
-    /** Undoes all cuts, and unblocks all blocked addresses. */
+    /** Restores all network paths that were cut, and unblocks all blocked addresses. */
     void healPaths() {
         blocked.clear();
         for (Path path : new HashSet<>(cuts.keySet())) {

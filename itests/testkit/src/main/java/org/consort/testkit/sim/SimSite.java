@@ -155,7 +155,7 @@ public final class SimSite implements AutoCloseable {
         context.process(from.name()).ifPresent(process -> process.channels().forEach(each -> each.reset(address)));
     }
 
-    /** Heals all cuts, and unblocks all blocked addresses. */
+    /** Restores all network paths that were cut, and unblocks all blocked addresses. */
     public void heal() {
         context.network.healPaths();
     }

@@ -11,7 +11,7 @@ import org.consort.spi.transport.Transport;
  */
 final class SimTransport implements Transport {
 
-    /** The transport on which groups are bootstrapped. */
+    /** The name of the transport that simulated groups use when they are bootstrapped. */
     static final String TYPE = "sim";
 
     /** The type of the additional transport that reports that it uses TLS. */

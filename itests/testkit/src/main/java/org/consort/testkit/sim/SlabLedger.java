@@ -19,13 +19,13 @@ public final class SlabLedger {
     private long made;
     private long released;
 
-    /** Allocates a zeroed slab with one holder. */
+    /** Allocates a zero-filled slab (a reference-counted buffer) with a reference count of 1. */
     public Slab make(int length) {
         made++;
         return Slab.of(ByteBuffer.allocate(length), this::free);
     }
 
-    /** The number of slabs that are still held. */
+    /** Returns the number of slabs that were allocated and are not yet fully released. */
     public long held() {
         return made - released;
     }

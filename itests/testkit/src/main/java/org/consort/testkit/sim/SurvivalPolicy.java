@@ -23,7 +23,7 @@ public interface SurvivalPolicy {
      */
     record Left(MemberId id, View view, Set<MemberId> diedInContact, Statistics statistics) {
 
-        /** Copies the set. */
+        /** Makes an immutable copy of the set. */
         public Left {
             diedInContact = Set.copyOf(diedInContact);
         }

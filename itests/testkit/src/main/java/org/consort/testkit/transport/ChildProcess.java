@@ -26,10 +26,10 @@ import org.consort.spi.transport.Transport;
  */
 public final class ChildProcess implements AutoCloseable {
 
-    /** The member in this process. */
+    /** The ID of the member that runs in the child process. */
     public static final MemberId CHILD = new MemberId("child", 1);
 
-    /** The member to which it links. */
+    /** The ID of the member in the parent process, to which the child connects. */
     static final MemberId PARENT = new MemberId("parent", 1);
 
     private static final long LEAVING_SECONDS = 20;

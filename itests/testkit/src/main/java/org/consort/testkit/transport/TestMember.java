@@ -125,7 +125,7 @@ public final class TestMember extends RecordingHandler {
         return offer(other.id, new Frame().putCopy(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8))));
     }
 
-    /** Offers a frame. */
+    /** Offers a frame to this member's channel for sending to the given member, and returns the channel's answer. */
     public Offer offer(MemberId to, Frame frame) {
         return call(() -> channel.offer(to, frame));
     }

@@ -8,7 +8,7 @@ public final class Hoarding {
 
     private Hoarding() {}
 
-    /** Runs one input. */
+    /** Runs the fuzz target on one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         List<byte[]> kept = new ArrayList<>();
         while (kept.size() < 100_000) {

@@ -32,7 +32,7 @@ public final class HostFrames {
 
     private HostFrames() {}
 
-    /** Runs one input. */
+    /** Runs the fuzz target on one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         if (bytes.length == 0) {
             return;

@@ -7,7 +7,7 @@ public final class Planted {
 
     private Planted() {}
 
-    /** Runs one input. */
+    /** Runs the fuzz target on one input. */
     public static void fuzzerTestOneInput(byte[] bytes) {
         if (bytes.length > 3 && bytes[0] == 'c') {
             if (bytes[1] == 0x17) {

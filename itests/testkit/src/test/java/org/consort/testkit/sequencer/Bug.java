@@ -19,7 +19,7 @@ public enum Bug {
     INVENTS,
     /** Skips a log index. */
     SKIPS_AN_INDEX,
-    /** Swaps two items. */
+    /** Swaps the order of two items. */
     SWAPS,
     /** Orders a sender's blocks differently from the order in which the sender submitted them. */
     OVERTAKES,
@@ -27,7 +27,7 @@ public enum Bug {
     FORGETS_THE_CUT,
     /** Delivers items after a view change although they belong to the previous view. */
     DELIVERS_LATE,
-    /** Adds one to a view's number. */
+    /** Reports a view number that is too high by one. */
     MISCOUNTS_VIEWS,
     /** Installs a view that does not contain the local member. */
     STAYS,
@@ -35,7 +35,7 @@ public enum Bug {
     FORGETS_ITS_OWN,
     /** Never releases the slabs of its own blocks. */
     LEAKS,
-    /** Uses a block's slab without retaining it. */
+    /** Uses a block's slab without incrementing its reference count. */
     DOES_NOT_RETAIN,
     /** Requests immediate wakeups endlessly, which is a livelock. */
     SPINS,

@@ -8,7 +8,7 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
 
-/** Creates sequencers, with or without a bug. */
+/** Creates instances of the sequencer test protocol that have the given planted bug, if any. */
 public record SequencerFactory(Bug bug) implements ProtocolFactory {
 
     @Override

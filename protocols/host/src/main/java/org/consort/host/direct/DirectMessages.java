@@ -48,7 +48,7 @@ public final class DirectMessages implements MembershipListener {
     private final PeerSession.Shared shared;
     private final Frame frame = new Frame();
 
-    /** Frames from this member to itself. */
+    /** The queue of frames that this member has sent to itself. */
     private final Queue<ByteBuffer> loopback = new ArrayDeque<>();
 
     /**
@@ -85,7 +85,7 @@ public final class DirectMessages implements MembershipListener {
                 new PeerSession.Shared(context, receivers, new SlabPool(POOL_BYTES), delivery, deadlines, this::wake);
     }
 
-    // ---- any thread
+    // ---- methods that may be called from any thread
 
     /** Returns the session with each member of the view, or an empty map while this member is not in the view. */
     Map<MemberId, PeerSession> sessions() {

@@ -111,7 +111,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         this.link = new ReliableLink(buffer, new RecordReader(this::shouldBuffer, this::received)::read, output);
     }
 
-    // ---- callers
+    // ---- methods called on the callers' threads
 
     CompletableFuture<Void> send(byte[] subject, ByteBuffer payload) {
         PendingCall<Void> call;
@@ -246,7 +246,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         return true;
     }
 
-    // ---- the group's thread
+    // ---- methods called on the group's thread
 
     /**
      * Returns true if the payload of an incoming record should be kept in memory, and false if it should be skipped.
@@ -350,7 +350,7 @@ final class PeerSession implements ReceivedMessage.Answers {
         });
     }
 
-    // ---- the delivery thread
+    // ---- methods called on the delivery thread
 
     /**
      * Delivers records from the inbox. It yields to other queued callbacks after each record, so that a slow receiver

@@ -18,7 +18,7 @@ final class ReceivedMessage implements DirectMessage {
     private final RecordReader.Received record;
     private final AtomicBoolean answered = new AtomicBoolean();
 
-    /** Sends records back to the sender. */
+    /** Sends a reply or a failure back to the sender of the message. */
     interface Answers {
 
         void reply(long id, ByteBuffer payload);

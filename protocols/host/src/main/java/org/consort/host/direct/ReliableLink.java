@@ -20,7 +20,7 @@ final class ReliableLink {
     /** Sends this link's frames to the other member. */
     interface Output {
 
-        /** Returns false if the frame was not accepted. */
+        /** Offers a frame for sending. Returns false if the frame was not accepted. */
         boolean offer(Frame frame);
     }
 

@@ -21,7 +21,7 @@ final class DutyCycle {
     /** A member becomes idle after this many ticks without activity. */
     private static final int ACTIVE_TICKS = 10;
 
-    /** The member's work that a duty cycle triggers. */
+    /** The callbacks through which the duty cycle runs the member's work. */
     interface Work {
         /** Does the work that was deferred until the protocol had returned, and sends everything that is waiting. */
         void endBurst(long nowNanos);

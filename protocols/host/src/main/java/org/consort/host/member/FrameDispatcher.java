@@ -66,7 +66,7 @@ final class FrameDispatcher {
         return new Routes(List.of(phases));
     }
 
-    /** Registers frame handlers for a set of phases. */
+    /** Registers frame handlers that apply while the member is in one of the given phases. */
     final class Routes {
         private final List<Phase> phases;
 

@@ -34,7 +34,7 @@ final class GracefulLeave {
         this.submissions = submissions;
     }
 
-    /** Begins to leave. */
+    /** Starts this member's graceful departure from the group, unless leaving was already requested. */
     void begin() {
         if (context.isLeaveRequested()) {
             return;

@@ -16,7 +16,7 @@ import org.consort.host.retained.RetainedState;
  * share.
  */
 public interface MemberOwner {
-    /** Returns the group object that users hold. */
+    /** Returns the {@code Group} object that applications use. */
     Group group();
 
     /** Returns the group's models. */
@@ -34,7 +34,7 @@ public interface MemberOwner {
     /** Returns whether, and how, the user has requested to leave the group. */
     MemberEnd.Request request();
 
-    /** Returns the configured seeds. */
+    /** Returns the configured seeds, which are the addresses at which the node looks for its group. */
     List<String> seeds();
 
     /**

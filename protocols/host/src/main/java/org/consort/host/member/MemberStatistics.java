@@ -117,7 +117,7 @@ final class MemberStatistics implements MembershipListener {
         }
     }
 
-    /** Sends this member's report to the other members. */
+    /** Sends this member's status report to the other members. */
     private void sendReport(Statistics ofProtocol, long nowNanos) {
         if (!context.isServing()) {
             return;

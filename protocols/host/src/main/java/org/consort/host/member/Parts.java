@@ -59,7 +59,7 @@ import org.consort.host.retained.RetainedState;
  */
 final class Parts {
 
-    /** The interfaces through which lower parts call the member. */
+    /** Combines the callback interfaces through which lower-level components call the member. */
     interface Calls
             extends MemberContext.Lifecycle,
                     EpochListener,
@@ -120,7 +120,7 @@ final class Parts {
         HostSettings.Bounds bounds = groupContext.settings().bounds();
         tickNanos = Math.max(1, Math.min(timing.heartbeatNanos(), timing.joinRetryNanos()) / 2);
 
-        // The member itself, and its links.
+        // Creates the components for the member itself and its links.
         context = new MemberContext(groupContext, groupContext.status().self(), path, upcalls);
         submissions = new SubmissionQueue(
                 bounds.submissions().bytes(groupContext.memory()),
@@ -135,7 +135,7 @@ final class Parts {
         direct = new DirectMessages(context, peers, sender, owner.receivers());
         detector = new FailureDetector(context, peers, sender, silence);
 
-        // The log, and the protocols that order it.
+        // Creates the components for the log, and for the protocols that order it.
         applier = new LogApplier(context.self(), submissions, groupContext, upcalls);
         storage = new LogStorage(context, this::epochStored);
         epochs = new Epochs(context.self(), upcalls, context.guard());
@@ -151,7 +151,7 @@ final class Parts {
                 new OrderingWatchdog(context, state, peers, submissions, backpressure, pauses, this::orderingStopped);
         models = new MemberModels(context, owner.group(), owner.models(), applier, submissions, reads, votes);
 
-        // The membership, joining and recovery.
+        // Creates the components for membership, joining and recovery.
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
@@ -170,7 +170,7 @@ final class Parts {
                 context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);
         merge = new PartitionMerge(context, state, retained, heartbeats::ownSide);
 
-        // Changes of the stack and of its bundles.
+        // Creates the components that change the protocol stack and update its bundles.
         stackChange = new StackChange(
                 context, state, membership, epochs, storage, paths, submissions, orderingWatchdog, pauses, silence);
         forcedChange = new ForcedStackChange(
@@ -190,7 +190,7 @@ final class Parts {
         protocolUpdate = new ProtocolBundleUpdate(context, state, membership, epochs, stackChange, transportUpdate);
         cleanup = new EpochCleanup(context, epochs, peers, paths, storage, protocolUpdate);
 
-        // Ejection and reporting.
+        // Creates the components for ejecting members and for reporting.
         ejection = new Ejection(context, state, peers, submissions, sponsor, votes);
         ResponseTimeout response = new ResponseTimeout(timing.responseNanos(), timing.suspicionNanos());
         statistics = new MemberStatistics(context, state, peers, sender, detector, silence, response, epochs);
@@ -212,7 +212,7 @@ final class Parts {
         membership.subscribe(direct, upgrade, logs, reporter, stackChange, heartbeats, protocolUpdate);
     }
 
-    // ---- calls from lower parts to higher ones
+    // ---- calls from lower-level components to higher-level ones
 
     private void suspicionChanged(MemberId member, boolean suspected, String why) {
         detector.changed(member, suspected, why);

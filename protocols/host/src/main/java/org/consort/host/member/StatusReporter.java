@@ -175,7 +175,7 @@ final class StatusReporter implements MembershipListener {
                         state.namedStack(), state.epoch(), state.protocol().statistics());
     }
 
-    /** Reports a nearly full store. */
+    /** Raises a warning if a store is full or nearly full, and clears the warning otherwise. */
     void checkStore() {
         storeNearlyFull.set(context.memory().warning());
     }

@@ -86,7 +86,7 @@ public final class RetainedState {
 
     private boolean wasSuspended;
 
-    /** @param rescue writes a copy to a rescue file */
+    /** @param rescue writes a copy of the group's state to a rescue file */
     public RetainedState(GroupContext groupContext, Consumer<LocalSnapshot> rescue) {
         this.groupContext = groupContext;
         this.rescue = rescue;
@@ -279,7 +279,7 @@ public final class RetainedState {
                 && own.head().lastIndex() >= lastIndex;
     }
 
-    // ---- continuing from the copy
+    // ---- continuing from the retained copy of the state
 
     /**
      * Returns the log position of the copy if this node may continue from it with an incremental transfer, and

@@ -40,7 +40,7 @@ final class HandshakeFields {
         out.putLong(member.map(MemberId::incarnation).orElse(0L));
     }
 
-    /** Reads a member; empty if there is none. */
+    /** Reads a member ID. Returns an empty result if the encoded name is empty. */
     static Optional<MemberId> member(ByteReader in) {
         String name = text(in);
         long incarnation = in.getLong();

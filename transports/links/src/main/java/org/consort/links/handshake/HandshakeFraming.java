@@ -23,7 +23,7 @@ public record HandshakeFraming(int requestMagic, int responseMagic, int major, i
      * The header is the same in every version.
      */
     public static final int HEADER_BYTES = 8;
-    /** The longest body of a request. */
+    /** The maximum length of the body of a handshake request. */
     public static final int REQUEST_LIMIT_BYTES = 1024;
     /** The longest body of a challenge, a proof or a response. */
     public static final int PROOF_LIMIT_BYTES = REQUEST_LIMIT_BYTES + LinkAuthenticator.TOKEN_LIMIT;
@@ -44,12 +44,12 @@ public record HandshakeFraming(int requestMagic, int responseMagic, int major, i
         return major + "." + minor;
     }
 
-    /** Frames a message of the dialling node. */
+    /** Adds the header to the body of a message that the connecting node sends. */
     public byte[] request(byte[] body) {
         return frame(requestMagic, body);
     }
 
-    /** Frames a message of the dialled node. */
+    /** Adds the header to the body of a message that the accepting node sends. */
     public byte[] response(byte[] body) {
         return frame(responseMagic, body);
     }

@@ -35,7 +35,7 @@ public final class HandshakePadding {
                 : Optional.of(of(Math.min(limitBytes, mtu(local))));
     }
 
-    /** The body of the message for this MTU. */
+    /** Returns the body of a padding message for the given MTU. */
     public static byte[] of(int mtu) {
         return HandshakeFraming.body(MessageType.PADDING, new byte[Math.min(mtu, BODY_LIMIT_BYTES) - 1]);
     }

@@ -6,11 +6,11 @@ package org.consort.links.handshake;
  */
 public final class MessageType {
 
-    /** A request for a link. */
+    /** A request to open a link. */
     public static final int LINK = 1;
     /** A request that only asks which member listens at the address, without opening a link. */
     public static final int GREET = 2;
-    /** The answer to a challenge. */
+    /** The answer to an authentication challenge. */
     public static final int PROOF = 3;
     /** A crash report. */
     public static final int CRASH_REPORT = 4;

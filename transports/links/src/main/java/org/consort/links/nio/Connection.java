@@ -255,7 +255,7 @@ public final class Connection {
         try {
             socket.close();
         } catch (IOException e) {
-            // The connection is closed either way.
+            // The connection counts as closed even if closing the socket fails.
             in.clear();
         }
         closed.complete(null);

@@ -197,7 +197,7 @@ public class SelectorEventLoop implements LinkEventLoop {
         return ran;
     }
 
-    /** Runs the tasks for the end of this iteration. */
+    /** Runs the tasks that were deferred to the end of the event loop's current iteration. */
     protected final void runEndTasks() {
         List<Runnable> now = endTasks;
         endTasks = spareEndTasks;

@@ -79,7 +79,7 @@ public class SocketListener<C extends SocketGroupChannel> {
         return false;
     }
 
-    /** Starts the thread, with this name. */
+    /** Starts the listener's daemon thread with the given name. */
     final void start(String name) {
         Thread thread = new Thread(this::run, name);
         thread.setDaemon(true);
@@ -156,7 +156,7 @@ public class SocketListener<C extends SocketGroupChannel> {
         try {
             resource.close();
         } catch (IOException e) {
-            // The descriptor is released either way.
+            // The file descriptor is released even if closing fails.
             LOG.debug("{} did not close cleanly", resource, e);
         }
     }

@@ -28,7 +28,7 @@ public final class FeatureArchive {
         return new Builder(id, json);
     }
 
-    /** Returns the feature's definition, which selects all members. */
+    /** Returns the feature's definition. It has no condition on members, so it selects all members. */
     public FeatureDefinition definition() {
         return definition;
     }

@@ -18,7 +18,7 @@ import org.consort.control.Condition;
  */
 public record FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where, String submitter) {
 
-    /** The maximum length of a feature's document. */
+    /** The maximum length of a feature's JSON document, in characters. */
     public static final int MAX_JSON_CHARS = 128 << 10;
 
     /** The maximum number of bundles in a feature. */
@@ -44,7 +44,7 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
         }
     }
 
-    /** Creates a version that has not been submitted. */
+    /** Creates a feature definition that has no submitter yet. */
     public FeatureDefinition(String id, String json, List<BundleArtifact> bundles, String where) {
         this(id, json, bundles, where, "");
     }
@@ -69,12 +69,15 @@ public record FeatureDefinition(String id, String json, List<BundleArtifact> bun
         return new FeatureDefinition(id, json, bundles, condition, submitter);
     }
 
-    /** Returns the same feature with this submitter. */
+    /** Returns a copy that records the given member as the feature's submitter. */
     public FeatureDefinition withSubmitter(String member) {
         return new FeatureDefinition(id, json, bundles, where, member);
     }
 
-    /** Omits the document, because its configurations may contain passwords. */
+    /**
+     * Returns the feature's ID and member condition. The JSON document is omitted, because its configurations may
+     * contain passwords.
+     */
     @Override
     public String toString() {
         return where.isEmpty() ? id : id + " where " + where;

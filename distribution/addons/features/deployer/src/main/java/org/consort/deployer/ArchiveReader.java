@@ -53,7 +53,7 @@ public final class ArchiveReader implements FeatureReader {
     private final Repositories configured;
     private final long limitBytes;
 
-    /** Uses the node's settings. */
+    /** Creates a reader that takes its Maven repositories from the node's deployer settings. */
     @Activate
     public ArchiveReader(BundleContext context, @Reference ConfigurationAdmin admin) {
         this(

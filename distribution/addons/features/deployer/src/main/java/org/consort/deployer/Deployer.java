@@ -42,7 +42,7 @@ public final class Deployer {
 
     private final Map<Group, Registration> attached = new ConcurrentHashMap<>();
 
-    /** Registers the framework hooks. */
+    /** Creates the deployer, and registers its OSGi framework hooks. */
     @Activate
     public Deployer(
             BundleContext context,

@@ -235,7 +235,10 @@ final class FeatureBundles {
                 .toList();
     }
 
-    /** Uninstalls the hidden bundles, including the previous version. */
+    /**
+     * Keeps only the bundles that are visible to the resolver, and uninstalls the hidden bundles, including those of
+     * the previous version.
+     */
     void retainVisible(Deadline deadline) throws IOException {
         installed.values().retainAll(visible);
         data.retain(visible);

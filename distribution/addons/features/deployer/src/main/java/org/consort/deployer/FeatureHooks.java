@@ -36,7 +36,7 @@ final class FeatureHooks implements ResolverHook, CollisionHook {
     private final Bundle deployer;
     private final List<ServiceRegistration<?>> registrations;
 
-    /** Registers the hooks. */
+    /** Creates the hooks, and registers them with the OSGi framework. */
     FeatureHooks(BundleContext context) {
         this.deployer = context.getBundle();
         this.registrations = List.of(

@@ -14,7 +14,7 @@ import org.consort.spi.feature.FeatureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Bundles that block while they start or stop. */
+/** Tests deployments of bundles that block while they start or stop. */
 @Tag("full")
 class BlockingTest extends EmbeddedFelix {
 

@@ -29,7 +29,7 @@ import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 
-/** Installing, updating and removing bundles, and their wires. */
+/** Tests the installation, update and removal of bundles, and the wiring between them. */
 class LifecycleTest extends EmbeddedFelix {
 
     @Test

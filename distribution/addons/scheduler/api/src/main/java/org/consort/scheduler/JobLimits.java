@@ -39,7 +39,7 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
                 outputBytes + " bytes of output: 0 to " + MAX_OUTPUT_BYTES + " can be kept");
     }
 
-    /** Returns a copy with a time limit. */
+    /** Returns a copy with a limit on the job's running time. */
     public JobLimits time(Duration most) {
         return new JobLimits(Optional.of(most), cpu, memoryBytes, outputBytes);
     }
@@ -54,7 +54,7 @@ public record JobLimits(Optional<Duration> time, Optional<Duration> cpu, long me
         return new JobLimits(time, cpu, bytes, outputBytes);
     }
 
-    /** Returns a copy with another output limit. */
+    /** Returns a copy with another limit on how many bytes of output are kept. */
     public JobLimits output(int bytes) {
         return new JobLimits(time, cpu, memoryBytes, bytes);
     }

@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  */
 public record JobOutput(ByteBuffer tail, long total) {
 
-    /** Takes a read-only view of the bytes. */
+    /** Keeps a read-only view of the buffer, without copying the bytes. */
     public JobOutput {
         tail = tail.asReadOnlyBuffer();
     }

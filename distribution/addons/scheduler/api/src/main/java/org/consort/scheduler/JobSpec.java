@@ -49,7 +49,7 @@ public record JobSpec(
     /** Maximum number of jobs in {@code after}, and of attempts. */
     public static final int MAX_COUNT = 100;
 
-    /** Maximum number of ranks. */
+    /** The maximum number of ranks, that is, of slots that one job may need at the same time. */
     public static final int MAX_RANKS = 10_000;
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9._-]{1,64}");

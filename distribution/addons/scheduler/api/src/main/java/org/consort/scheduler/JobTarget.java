@@ -14,7 +14,7 @@ import org.consort.Member;
  */
 public record JobTarget(Optional<String> member, Map<String, String> properties) {
 
-    /** Any member. */
+    /** The target that lets a job run at any member. */
     public static final JobTarget ANY = new JobTarget(Optional.empty(), Map.of());
 
     /** Copies the map. */

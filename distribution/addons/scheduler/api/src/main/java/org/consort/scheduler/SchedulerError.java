@@ -14,6 +14,6 @@ public enum SchedulerError implements ErrorCode {
     INVALID_INPUT,
     /** The job no longer has the requested archive, or no running member has an intact copy. */
     NO_ARCHIVE,
-    /** This member is not in {@code security.operators}. */
+    /** The request is not allowed, because this member is not listed in {@code security.operators}. */
     NOT_ALLOWED
 }

@@ -46,7 +46,9 @@ public class ConsortEndpoint {
         return Map.of("groups", groups.details(), "lists", Inventory.LISTS);
     }
 
-    /** Returns a {@linkplain Inventory#read page of a list}. */
+    /**
+     * Returns {@linkplain Inventory#read one page} of one of a group's inventory lists, such as its locks or queues.
+     */
     @ReadOperation
     public WebEndpointResponse<Map<String, Object>> list(
             @Selector String group,

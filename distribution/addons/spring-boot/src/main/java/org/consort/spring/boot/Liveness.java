@@ -77,7 +77,7 @@ final class Liveness implements AutoCloseable {
                 check();
             }
         } catch (InterruptedException closed) {
-            // The context is closing.
+            // The application context is closing, so stop checking.
         }
     }
 
@@ -106,7 +106,7 @@ final class Liveness implements AutoCloseable {
                 AvailabilityChangeEvent.publish(events, this, LivenessState.CORRECT);
             }
         } catch (RuntimeException | OutOfMemoryError e) {
-            // The next check tries again.
+            // Ignore the failure, because the next periodic check tries again.
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandLine;
 
-/** The help and the completions of the command line. */
+/** The help text and the tab completions of the command-line tool. */
 final class Help {
 
     /**

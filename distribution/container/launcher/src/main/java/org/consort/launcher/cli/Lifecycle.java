@@ -280,7 +280,7 @@ record Lifecycle(Path base, Path home) {
                     .distinct()
                     .toList();
         } catch (IOException e) {
-            // With its own logback.xml, a container may log elsewhere.
+            // The log file may be missing, because a container with its own logback.xml may log elsewhere.
             return List.of();
         }
     }

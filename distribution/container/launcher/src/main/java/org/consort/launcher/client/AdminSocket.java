@@ -60,7 +60,7 @@ public record AdminSocket(Path home) implements Endpoint {
         return home.resolve("run/shell.sock");
     }
 
-    /** Whether a process listens on the {@link #file}. */
+    /** Returns true if a process is listening on the socket {@link #file}. */
     public boolean isListening() {
         try {
             connect().close();

@@ -28,7 +28,7 @@ public final class ApiClient implements Endpoint {
 
     private final String root;
     private final Optional<String> token;
-    /** A client without a token. */
+    /** Creates a client that sends no authentication token. */
     public ApiClient(String address) {
         this(address, Optional.empty());
     }

@@ -85,7 +85,7 @@ public final class ContainerProcess {
                 .findFirst();
     }
 
-    /** Whether a container has the {@link #SUPERVISED_OPTION}. */
+    /** Returns true if the container's process was started with the {@link #SUPERVISED_OPTION}. */
     public static boolean isSupervised(ProcessHandle container) {
         return commandLine(container).orElse("").contains(SUPERVISED_OPTION);
     }

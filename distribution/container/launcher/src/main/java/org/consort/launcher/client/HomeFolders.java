@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
-/** Creates the homes of containers. */
+/** Creates the home directories of containers. */
 public final class HomeFolders {
 
     /**

@@ -84,7 +84,7 @@ record AnsweringMember(MemberId id, String address) {
                 return members.stream()
                         .filter(each -> each instanceof Map<?, ?> member
                                 && node.name().equals(member.get("name"))
-                                // Skip the seeds, because they are probed directly.
+                                // Skip members that have a seed's address, because the seeds are probed directly.
                                 && seeds.stream().noneMatch(String.valueOf(member.get("addresses"))::contains))
                         .findFirst()
                         .map(each -> new Finding(

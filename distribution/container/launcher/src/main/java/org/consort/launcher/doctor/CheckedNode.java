@@ -100,7 +100,7 @@ record CheckedNode(
             return port.matches("\\d{1,5}") ? Integer.parseInt(port) : 0;
         }
 
-        /** The address that other nodes dial. */
+        /** Returns the address at which other nodes connect to this node. */
         String address() {
             String advertised = settings.getOrDefault("advertised", host());
             return advertised.matches(".*[^:]:\\d+") ? advertised : advertised + ":" + number();

@@ -23,7 +23,7 @@ record Browser(String program) {
                 : Optional.empty();
     }
 
-    /** Opens a member's console. */
+    /** Opens a member's web console in the browser. */
     void open(SandboxMember member) {
         try {
             new ProcessBuilder(program, member.api().root())

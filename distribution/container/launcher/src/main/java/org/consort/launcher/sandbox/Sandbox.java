@@ -94,7 +94,7 @@ public final class Sandbox {
         return OK;
     }
 
-    /** Creates the homes that do not exist yet. */
+    /** Creates the home directories of the sandbox members that do not exist yet. */
     private List<SandboxMember> createMembers(Optional<FrontEnd> frontEnd) throws IOException {
         String transport = line.value("--transport").orElse("tcp");
         if (!SandboxMember.TRANSPORTS.contains(transport)) {

@@ -58,7 +58,7 @@ public class SealedFrames {
         pass(authenticated);
     }
 
-    /** AES-GCM encryption and decryption, without any code of Consort. */
+    /** Measures AES-GCM encryption and decryption alone, without any of Consort's code, as a baseline. */
     @Benchmark
     public int cipherAlone() throws GeneralSecurityException {
         nonce[0]++;

@@ -7,7 +7,7 @@ import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.framework.BundleContext;
 
-/** Provides a model, which a feature must not do. */
+/** A plug-in that registers a model factory, which a feature's bundles are not allowed to do. */
 public final class ModelPlugin extends Plugin implements ModelFactory {
 
     @Override

@@ -104,7 +104,7 @@ public final class GroupSearch {
         }
     }
 
-    // ---- rounds
+    // ---- search rounds
 
     /** Begins a round if one is due, and gives up on addresses that have not answered in time. */
     public void tick(long nowNanos) {
@@ -263,7 +263,7 @@ public final class GroupSearch {
         return true;
     }
 
-    /** Returns the number of rounds that have begun. */
+    /** Returns how many rounds of the search for the group have begun. */
     public int rounds() {
         return rounds;
     }
@@ -278,7 +278,7 @@ public final class GroupSearch {
         nextRoundNanos = nowNanos + (bootstrapDelayNanos == 0 ? pause : Math.min(pause, bootstrapDelayNanos / 2));
     }
 
-    /** Makes the next round begin as soon as possible. */
+    /** Makes the next round of the search begin as soon as possible. */
     public void beginSoon(long nowNanos) {
         nextRoundNanos = Math.min(nextRoundNanos, nowNanos);
     }

@@ -30,7 +30,7 @@ public final class Seeds {
 
     static final int LIMIT = 256;
 
-    /** The result for an address in the current round. */
+    /** The result of contacting an address in the current round of the search for the group. */
     public enum Status {
         /** The address has not answered yet. */
         OPEN,

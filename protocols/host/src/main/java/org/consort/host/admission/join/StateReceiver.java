@@ -166,7 +166,7 @@ public final class StateReceiver implements ChunkReceiver.Owner {
         }
     }
 
-    /** Handles a chunk of the transfer stream. */
+    /** Handles a chunk of the state transfer that the sponsor has sent. */
     public void chunk(ByteReader in, Slab slab) {
         long number = in.getLong();
         long offset = in.getLong();

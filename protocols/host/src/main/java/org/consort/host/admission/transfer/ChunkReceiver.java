@@ -29,7 +29,7 @@ public final class ChunkReceiver {
      */
     private static final int START_BYTES = 1 << 18;
 
-    /** The joiner that the stream belongs to. */
+    /** The callbacks through which this receiver calls the joiner that it works for. */
     public interface Owner {
         /**
          * Sends a credit, which reports to the sponsor how much of the stream is processed. Called repeatedly with the

@@ -144,12 +144,12 @@ public final class ChunkSender {
         return snapshotBytes;
     }
 
-    /** Appends a block to the log tail. */
+    /** Appends a block to the log tail, which the joiner receives after the snapshot. */
     public void append(Block block) {
         broken |= !tail.append(block);
     }
 
-    /** Appends an encoded view to the log tail. */
+    /** Appends an encoded view to the log tail, which the joiner receives after the snapshot. */
     public void append(byte[] view) {
         broken |= !tail.append(view);
     }
@@ -347,7 +347,7 @@ public final class ChunkSender {
         pump();
     }
 
-    /** Ends the stream, and releases its memory and spools. */
+    /** Ends the stream, releases its memory, and deletes its temporary files. */
     public void close() {
         closed = true;
         tail.close();

@@ -30,7 +30,7 @@ final class IncomingSnapshot extends InputStream {
         this.progress = progress;
     }
 
-    // ---- the group's thread
+    // ---- methods called on the group's thread
 
     /** Appends the remaining bytes of a buffer, which start at the given offset of the snapshot. */
     void append(long offset, ByteBuffer bytes) {
@@ -42,7 +42,7 @@ final class IncomingSnapshot extends InputStream {
         }
     }
 
-    /** Marks the end of the snapshot. */
+    /** Records that all bytes of the snapshot have arrived, and wakes the reader. */
     synchronized void complete() {
         complete = true;
         notifyAll();
@@ -59,7 +59,7 @@ final class IncomingSnapshot extends InputStream {
         return consumed;
     }
 
-    // ---- the reader's thread
+    // ---- methods called on the reader's thread
 
     @Override
     public int read() throws IOException {

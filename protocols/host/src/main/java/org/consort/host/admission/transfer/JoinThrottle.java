@@ -41,7 +41,7 @@ public final class JoinThrottle {
     private long releaseNanos;
     private long limit = UNLIMITED;
 
-    /** @param minBytesPerSecond the lowest limit */
+    /** @param minBytesPerSecond the lowest rate to which the group's writes may be throttled */
     public JoinThrottle(long minBytesPerSecond, long nowNanos) {
         this.minBytesPerSecond = minBytesPerSecond;
         this.progressNanos = nowNanos;

@@ -208,7 +208,7 @@ public final class LogTail {
         }
     }
 
-    /** Deletes the spools that the joiner has acknowledged completely. */
+    /** Deletes the spools (temporary files) whose whole content the joiner has acknowledged. */
     private void dropSpools() {
         while (!spools.isEmpty() && !spooling && begin >= endOfFirst()) {
             discard(spools.remove().spool());
@@ -292,7 +292,7 @@ public final class LogTail {
         throw new IllegalStateException("offset " + offset + " is beyond the missed records");
     }
 
-    /** Releases the tail's memory and deletes its spools. */
+    /** Releases the tail's memory and deletes its spools (temporary files). */
     void close() {
         closed = true;
         missed.clear();

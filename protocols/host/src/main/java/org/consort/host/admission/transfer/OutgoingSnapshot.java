@@ -60,7 +60,7 @@ public final class OutgoingSnapshot extends OutputStream {
         this.allowedNanos = limits.waitNanos();
     }
 
-    // ---- the writer's thread
+    // ---- methods called on the writer's thread
 
     @Override
     public void write(int value) throws IOException {
@@ -145,7 +145,7 @@ public final class OutgoingSnapshot extends OutputStream {
         return diskFailed;
     }
 
-    // ---- the group's thread
+    // ---- methods called on the group's thread
 
     /** Returns how many bytes the writer has published for sending. */
     long available() {

@@ -44,7 +44,7 @@ final class RingBuffer {
         return ByteBuffer.wrap(piece, in, (int) Math.min(most, PIECE_BYTES - in));
     }
 
-    /** Frees the memory. */
+    /** Discards the buffer's content, and frees its memory. */
     void clear() {
         pieces.clear();
     }

@@ -120,6 +120,6 @@ public final class UpdatableTransport implements Transport {
 
     @Override
     public void close() {
-        // The transport belongs to the node, which closes it.
+        // Does nothing, because the underlying transport belongs to the node, which closes it.
     }
 }

@@ -20,7 +20,7 @@ public final class Spool extends OutputStream {
     private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
     private static final int PIECE_BYTES = 1 << 18;
 
-    /** How much a spool keeps in memory by default. */
+    /** The default for the maximum number of bytes that a spool keeps in memory before it uses a temporary file. */
     public static final int MEMORY_LIMIT_BYTES = 1 << 23;
 
     private final DataDirectory directory;

@@ -205,13 +205,13 @@ public final class GroupSecurity {
         return policy.settings();
     }
 
-    // ---- for the channels
+    // ---- methods that the channels call
 
     LinkPolicy policy() {
         return policy;
     }
 
-    /** Returns the policy for the links of one transport. */
+    /** Returns the security policy for the links of one transport. */
     LinkPolicy policy(String transport, boolean verifiesNames) {
         LinkPolicy current = policy;
         Optional<String> refusal = tlsRefusal(transport, verifiesNames);

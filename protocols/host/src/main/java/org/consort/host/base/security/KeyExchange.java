@@ -154,7 +154,7 @@ final class KeyExchange implements LinkAuthenticator {
             }
         }
 
-        /** Derives the link's key from the transcript. */
+        /** Derives the link's key from the secrets and the transcript of the handshake. */
         void derive(String group, Secret shared, byte[] transcript) {
             byte[] material = join(secret, shared.bytes());
             replace(Hkdf.derive(transcript, material, "consort link " + group, KEY_BYTES));
@@ -174,7 +174,7 @@ final class KeyExchange implements LinkAuthenticator {
         }
     }
 
-    /** The levels that a peer accepts. */
+    /** The range of security levels that a peer accepts. */
     private record Levels(SecurityLevel minimum, SecurityLevel level) {
 
         static final Levels NONE = new Levels(SecurityLevel.NONE, SecurityLevel.NONE);

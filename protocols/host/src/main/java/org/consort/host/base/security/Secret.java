@@ -19,7 +19,10 @@ record Secret(String text) {
         return Hkdf.mac(key, role.getBytes(StandardCharsets.UTF_8), transcript);
     }
 
-    /** Checks a proof in constant time. */
+    /**
+     * Returns true if the proof was computed with this secret for the given group, role and transcript. The comparison
+     * takes constant time.
+     */
     boolean verifies(String group, String role, byte[] transcript, byte[] proof) {
         return MessageDigest.isEqual(prove(group, role, transcript), proof);
     }

@@ -195,7 +195,7 @@ final class SecureChannel extends ForwardingChannelHandler implements Channel, K
         linkDown(peer, why);
     }
 
-    // ---- the status; any thread
+    // ---- the status; may be called from any thread
 
     /** Returns the links that the current policy permits to carry frames. */
     Stream<SecurityStatus.Link> links() {

@@ -22,7 +22,7 @@ public record SecuritySettings(
         List<String> operators,
         boolean unprotected) {
 
-    /** The names of the settings. */
+    /** The names of all security settings. */
     public static final List<String> KNOWN = List.of(
             "security",
             "security.secrets",

@@ -56,7 +56,7 @@ public record LogAnnouncement(
 
     /** The current state of the sender's log and protocol. */
     public enum Activity {
-        /** The sender's protocol is not running. */
+        /** The sender's ordering protocol is not running. */
         PARKED,
         /** The sender takes part in the protocol, or will soon, but can't send a snapshot now. */
         BUSY,

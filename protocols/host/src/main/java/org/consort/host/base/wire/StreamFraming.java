@@ -22,7 +22,7 @@ public final class StreamFraming {
         return new Writing(out);
     }
 
-    /** Writes a whole part. */
+    /** Writes the given bytes to the stream as one complete part. */
     public static void write(OutputStream out, byte[] content) throws IOException {
         try (OutputStream part = to(out)) {
             part.write(content);
@@ -37,7 +37,7 @@ public final class StreamFraming {
         return new Reading(in);
     }
 
-    /** Skips the unread rest of a part. */
+    /** Reads and discards the remaining bytes of the given part of a stream. */
     public static void skip(InputStream part) throws IOException {
         part.transferTo(OutputStream.nullOutputStream());
     }

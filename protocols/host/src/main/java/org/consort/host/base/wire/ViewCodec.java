@@ -14,7 +14,7 @@ public final class ViewCodec {
 
     private ViewCodec() {}
 
-    /** Appends a view. */
+    /** Encodes a view, and appends it to the writer. */
     public static void write(ByteWriter out, View view) {
         out.putLong(view.timeline()).putLong(view.number()).putLong(view.index());
         out.putByte(view.policy().ordinal()).putInt(view.nextOrdinal());
@@ -42,7 +42,7 @@ public final class ViewCodec {
         return new View(timeline, number, index, policy, quorumOf, nextOrdinal, members);
     }
 
-    /** Appends a member. */
+    /** Encodes a member, and appends it to the writer. */
     public static void write(ByteWriter out, Member member) {
         out.putInt(member.ordinal())
                 .putId(member.id())
@@ -50,7 +50,7 @@ public final class ViewCodec {
                 .putTexts(member.properties());
     }
 
-    /** Reads a count, followed by that many texts. */
+    /** Reads a count, followed by that many strings. */
     public static List<String> texts(ByteReader in) {
         int count = in.count(Integer.MAX_VALUE, Integer.BYTES);
         List<String> texts = new ArrayList<>();

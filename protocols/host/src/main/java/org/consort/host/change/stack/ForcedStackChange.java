@@ -61,7 +61,7 @@ public final class ForcedStackChange {
 
     private static final Logger LOG = LoggerFactory.getLogger(ForcedStackChange.class);
 
-    /** A forced change that was requested at this member. */
+    /** A forced change of the protocol stack that was requested at this member. */
     private static final class Task {
         final long token;
         final ProtocolStack stack;

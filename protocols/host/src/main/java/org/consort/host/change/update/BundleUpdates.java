@@ -500,7 +500,7 @@ public final class BundleUpdates {
         });
     }
 
-    // ---- replace.limit.ms
+    // ---- timeouts for missing or outdated modules (the setting replace.limit.ms)
 
     /**
      * Starts a timeout for each module that is now missing or outdated, and cancels the timeouts of all other modules.

@@ -41,7 +41,7 @@ public final class BackupRestore {
                 + " To join the running group, delete the file");
     }
 
-    /** Restores the models, and then bootstraps the group. */
+    /** Restores the state of the models from the backup, and then bootstraps the group with that state. */
     public void bootstrap() {
 
         context.explain("this node is restoring the state of its models from a backup");

@@ -36,7 +36,7 @@ public record SavedState(
         List<Long> epochEnds,
         long committedIndex) {
 
-    /** Receives the blocks of the tail. */
+    /** Receives the blocks of log entries that follow the saved snapshot. */
     interface BlockConsumer {
         void accept(Block block, long firstIndex, long epoch);
     }
@@ -47,7 +47,7 @@ public record SavedState(
         void read(SnapshotFile.Use<?> use) throws IOException;
     }
 
-    /** Returns the index of the last entry. */
+    /** Returns the log index of the last saved entry, including the entries that follow the snapshot. */
     public long lastIndex() {
         return head.lastIndex()
                 + tail.stream().mapToLong(UndeliveredTail.Entry::indexes).sum();

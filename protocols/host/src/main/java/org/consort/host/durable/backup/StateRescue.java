@@ -102,7 +102,10 @@ public final class StateRescue {
         return taken;
     }
 
-    /** Stops retrying the failed writes, and abandons their copies. */
+    /**
+     * Stops retrying the rescue files that could not be written, and drops the copies of the state that they were to
+     * save.
+     */
     public void giveUp() {
         if (!takePending().isEmpty()) {
             LOG.error("CONSORT-H423 group={} this node leaves before it could write a rescue file", group);

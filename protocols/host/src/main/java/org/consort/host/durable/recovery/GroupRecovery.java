@@ -708,7 +708,7 @@ public final class GroupRecovery implements MembershipListener {
         storage.abandon();
     }
 
-    /** Ends this member, after {@link #suspendLog}. */
+    /** Ends this member with a failure, because {@link #suspendLog} has marked its log as abandoned. */
     public void abandonLog() {
         reader.refuseAbandoned();
     }

@@ -61,7 +61,7 @@ public final class Replicas {
     /** After this many suspicion timeouts, a missing majority or a duplicate node is considered permanent. */
     private static final int PATIENCE_FACTOR = 15;
 
-    /** A node that has announced its log recently. */
+    /** Another node that has recently sent this node a description of its log. */
     private static final class Contact {
         final long sinceNanos;
         LogAnnouncement last;

@@ -26,7 +26,7 @@ public final class EpochLogFiles {
         this.snapshot = snapshot;
     }
 
-    /** Returns the number of the epoch log. */
+    /** Returns the sequence number of the epoch log that these files belong to. */
     public long epochLog() {
         return snapshot.epochLog();
     }

@@ -214,7 +214,7 @@ final class LogCompactor {
         return closed;
     }
 
-    /** Closes the epoch log, and stops compacting it. */
+    /** Closes the epoch log, and stops compacting that log. */
     void close() {
         closed = true;
         epochLog.close();

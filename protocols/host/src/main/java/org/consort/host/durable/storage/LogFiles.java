@@ -128,7 +128,10 @@ public final class LogFiles {
         disk.forceNames();
     }
 
-    /** Reads the record of {@link #writeFirstLog}. */
+    /**
+     * Reads the record that {@link #writeFirstLog} wrote. Returns {@code FirstLog.NONE} if the record is missing or
+     * incomplete.
+     */
     public static FirstLog readFirstLog(Disk disk) throws IOException {
         if (!disk.names().contains(FIRST_LOG)) {
             return FirstLog.NONE;

@@ -32,7 +32,7 @@ final class OwnerCheck {
         this.failing = context.conditions().source(Kind.DISK_FAILING);
     }
 
-    /** @param hasLog whether a restart would need the file */
+    /** @param hasLog whether this node has a log, so that a restart would need the owner file */
     void tick(boolean hasLog, long nowNanos) {
         if (!hasLog) {
             failing.clear();

@@ -50,7 +50,7 @@ final class SegmentReader {
         return header.flip();
     }
 
-    /** Reads all valid batches from the beginning. */
+    /** Parses the content of a segment file, and returns a reader with all valid batches from the file's beginning. */
     static SegmentReader read(LogFileName name, byte[] content) throws UnknownFormatException {
         SegmentReader segment = new SegmentReader(content);
         segment.begun = FORMAT.matches(name.text(), content) && segment.hasHeader(name);
@@ -71,7 +71,7 @@ final class SegmentReader {
         return begun;
     }
 
-    /** Returns the number of the segment's first batch. */
+    /** Returns the sequence number of the segment's first batch. */
     long first() {
         return first;
     }

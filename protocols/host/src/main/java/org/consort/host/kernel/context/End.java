@@ -1,8 +1,8 @@
 package org.consort.host.kernel.context;
 
-/** Why a member ends. */
+/** The reason why a node's membership in the group ends. */
 public enum End {
-    /** The member's user has requested to leave. */
+    /** The application has requested that this member leave the group. */
     LEFT,
     /** The other members have formed a view without this member. */
     EXCLUDED,

@@ -89,7 +89,7 @@ public record HostSettings(
             "found.quorum", "bootstrap.quorum",
             "inbox.limit.bytes", "submission.limit.bytes");
 
-    /** When a node may bootstrap a group. */
+    /** Specifies when a node may bootstrap a group, that is, create it as its first member. */
     public enum Bootstrap {
         /**
          * The node may bootstrap the group if it is its own first seed or has no seeds, and the group can't be running
@@ -139,7 +139,7 @@ public record HostSettings(
      */
     public record Limit(MemoryShare share, long minBytes, long maxBytes) {
 
-        /** Returns the limit for the current memory budget. */
+        /** Returns the size limit in bytes: the share of the current memory budget, clamped to the range. */
         public long bytes(NodeMemory.GroupMemory memory) {
             return Math.max(minBytes, Math.min(maxBytes, share.of(memory.bytes())));
         }

@@ -330,7 +330,7 @@ public final class MemberContext {
         lifecycle.statusChanged();
     }
 
-    // ---- the services of the group; any thread
+    // ---- the services of the group; may be called from any thread
 
     public GroupContext group() {
         return group;

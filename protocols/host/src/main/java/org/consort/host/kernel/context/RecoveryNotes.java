@@ -100,7 +100,7 @@ public final class RecoveryNotes {
         }
     }
 
-    /** Returns the crash reports of the last few incarnations. */
+    /** Returns the crash reports of this node's last few incarnations. */
     public List<CrashReport> reports() {
         return List.copyOf(reports);
     }

@@ -273,7 +273,7 @@ public final class Epochs {
         }
     }
 
-    /** Starts this member's first protocol instance. */
+    /** Starts the first protocol instance that this member runs. */
     public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
         dropPrepared();
         Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
@@ -317,7 +317,7 @@ public final class Epochs {
         }
     }
 
-    /** Returns the log index of this member's first view. */
+    /** Returns the log index of the first view that this member was in. */
     public long firstIndex() {
         return firstIndex;
     }
@@ -396,7 +396,7 @@ public final class Epochs {
         current().ended = true;
     }
 
-    /** Returns true between {@link #end} and {@link #advance}. */
+    /** Returns true while the current epoch is ending, that is, after {@link #end} and before {@link #advance}. */
     public boolean isEnding() {
         Epoch now = current;
         return now != null && now.ended;
@@ -508,7 +508,7 @@ public final class Epochs {
         return now != null && epoch - (int) now.number <= 0;
     }
 
-    /** Flushes all instances at the end of a burst. */
+    /** Flushes the current and the retired protocol instances. Called at the end of a burst of events. */
     public void flush(long nowNanos) {
         closeDropped();
         for (Epoch old : retired) {
@@ -520,7 +520,7 @@ public final class Epochs {
         }
     }
 
-    /** Notifies each instance whose deadline has passed. */
+    /** Calls {@code onDeadline} on each protocol instance whose deadline has passed. */
     public void onDeadline(long nowNanos) {
         for (Epoch old : retired) {
             if (old.protocol().nextDeadlineNanos() <= nowNanos) {
@@ -586,7 +586,7 @@ public final class Epochs {
         what.accept(current().protocol());
     }
 
-    /** Notifies all instances that a member is proven dead. */
+    /** Notifies all protocol instances that a member is proven dead. */
     public void crashed(MemberId peer, long nowNanos) {
         each(protocol -> protocol.crashed(peer, nowNanos));
     }
@@ -612,7 +612,7 @@ public final class Epochs {
         retired.clear();
     }
 
-    /** Closes all instances. */
+    /** Closes all protocol instances. */
     public void close() {
         closeRetired();
         dropPrepared();

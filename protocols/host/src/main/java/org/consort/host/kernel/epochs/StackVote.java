@@ -23,7 +23,7 @@ public final class StackVote {
 
     /** The outcome of a proposal, as decided by the log. */
     public sealed interface Decision {
-        /** Returns the token of the proposal. */
+        /** Returns the token that identifies the proposal. */
         long token();
 
         /**
@@ -168,7 +168,7 @@ public final class StackVote {
                 .retainAll(view.members().stream().map(Member::ordinal).toList());
     }
 
-    /** Drops the pending proposal, and any decided change. */
+    /** Discards the pending proposal for a new stack, and any stack change that was already decided. */
     public void forget() {
         decided = Optional.empty();
         pending = Optional.empty();

@@ -48,7 +48,7 @@ public final class DuplicateFilter {
         watermarks = next;
     }
 
-    /** Writes this table, for a snapshot. */
+    /** Serializes this filter's state, for inclusion in a snapshot. */
     public void write(ByteWriter out) {
         out.putInt(ordinals.length);
         for (int row = 0; row < ordinals.length; row++) {

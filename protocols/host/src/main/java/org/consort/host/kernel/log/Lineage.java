@@ -68,7 +68,7 @@ public final class Lineage {
         return entries;
     }
 
-    /** Counts a user entry that was applied. */
+    /** Increments the count of user entries. Called when a user entry was applied. */
     public void applied() {
         entries++;
     }

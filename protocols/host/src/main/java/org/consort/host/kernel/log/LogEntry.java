@@ -22,7 +22,7 @@ public final class LogEntry implements Entry {
     private int offset;
     private int length;
 
-    /** Sets the origin of the following entries. */
+    /** Sets the submitting member and the epoch for the entries that this flyweight represents next. */
     public void from(Member member, boolean isLocal, long inEpoch) {
         origin = member;
         local = isLocal;

@@ -84,7 +84,7 @@ public final class Reassembler {
         return new ArrayList<>(partials.values());
     }
 
-    /** Replaces all incomplete messages with those of a snapshot. */
+    /** Replaces all partly reassembled messages with the partly reassembled messages from a snapshot. */
     public void restore(List<Partial> from) {
         partials.clear();
         from.forEach(partial -> partials.put(partial.ordinal(), partial));

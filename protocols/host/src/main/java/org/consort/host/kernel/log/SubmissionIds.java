@@ -18,7 +18,7 @@ import org.consort.spi.MalformedException;
  */
 public final class SubmissionIds {
 
-    /** The minimum number of recent ids that are remembered. */
+    /** The minimum number of recent submission IDs that are remembered. */
     public static final int REMEMBERED = 1 << 17;
 
     private final int remembered;
@@ -57,7 +57,7 @@ public final class SubmissionIds {
         return known;
     }
 
-    /** Writes this table, for a snapshot. */
+    /** Serializes the remembered IDs, for inclusion in a snapshot. */
     public void write(ByteWriter out) {
         old.write(out);
         young.write(out);

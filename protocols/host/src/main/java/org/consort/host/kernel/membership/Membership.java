@@ -66,14 +66,14 @@ public final class Membership {
         this.submissions = submissions;
     }
 
-    /** Adds listeners. They are called in this order. */
+    /** Adds listeners, which are called in the order in which they were added. */
     public void subscribe(MembershipListener... added) {
         listeners.addAll(List.of(added));
     }
 
     // ---- the first view
 
-    /** Bootstraps the group. */
+    /** Creates the group, with this node as its first member. */
     public void bootstrap() {
         bootstrap(context.notes().bootstrapTimeline(context.environment().timeBasedId()), 1, 0);
     }
@@ -343,7 +343,7 @@ public final class Membership {
         driver.replayEarly(nowNanos);
     }
 
-    // ---- the end
+    // ---- the end of the membership
 
     /**
      * Ends this member without leaving through the protocol. The other members learn that this incarnation has ended

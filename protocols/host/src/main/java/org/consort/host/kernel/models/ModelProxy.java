@@ -127,7 +127,7 @@ public final class ModelProxy implements InvocationHandler {
         }
     }
 
-    /** Forwards calls to the new version from now on. */
+    /** Forwards all later calls to the newly installed version of the model. */
     public void serve() {
         synchronized (registrations) {
             target = api.orElse(target);

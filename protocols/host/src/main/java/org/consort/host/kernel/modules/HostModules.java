@@ -18,7 +18,7 @@ public record HostModules(
         Collection<? extends ProtocolFactory> protocols,
         Collection<? extends ModelFactory> abstractions) {
 
-    /** Copies the collections. */
+    /** Makes immutable copies of the lists. */
     public HostModules {
         transports = List.copyOf(transports);
         protocols = List.copyOf(protocols);

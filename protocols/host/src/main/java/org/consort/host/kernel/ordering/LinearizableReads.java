@@ -225,7 +225,7 @@ public final class LinearizableReads implements MembershipListener {
         }
     }
 
-    /** Calls back the readers that may read now. */
+    /** Completes the pending linearizable reads for which this member's state is now up to date. */
     public void completeReady() {
         if (ready.isEmpty()) {
             return;

@@ -37,7 +37,7 @@ public final class NetworkPaths {
 
     private static final Logger LOG = LoggerFactory.getLogger(NetworkPaths.class);
 
-    /** The member that runs on these paths. */
+    /** The callbacks to the local member that uses these network paths. */
     public interface Owner {
         /** Creates the handler for an additional channel with the given address. */
         ChannelHandler handler(TransportAddress own);
@@ -74,7 +74,7 @@ public final class NetworkPaths {
         transports.putAll(context.modules().openTransports());
     }
 
-    /** Returns the path that the group runs on. */
+    /** Returns the main network path, which carries the group's traffic. */
     public NetworkPath main() {
         return main;
     }

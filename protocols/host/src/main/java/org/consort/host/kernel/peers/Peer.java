@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Peer {
 
-    /** Why this member stays connected to the node. */
+    /** The reason why this member stays connected to the peer node. */
     private enum Role {
         /** The node is connected only for a limited time, because it is a joiner, a sponsor, or a former member. */
         CONTACT,
-        /** The node is in the view. */
+        /** The peer is a member of the current view. */
         MEMBER,
         /** The node has left the view, and stays connected until it closes its link or the grace period ends. */
         LEAVING,
@@ -41,7 +41,7 @@ public final class Peer {
     /** The host's frames that are waiting for room on the link to this peer. */
     final Outbox outbox = new Outbox();
 
-    // Owned by the FailureDetector.
+    // The FailureDetector uses these fields. The first holds the peer's liveness record, which Peers sets and clears.
     @Nullable
     Liveness sign;
 
@@ -128,7 +128,10 @@ public final class Peer {
         }
     }
 
-    /** Stops searching for this peer, if it has departed. */
+    /**
+     * If this peer was excluded without proof of its death, stops searching for it and treats it as an ordinary
+     * contact.
+     */
     void giveUp() {
         if (hasDeparted()) {
             role = Role.CONTACT;

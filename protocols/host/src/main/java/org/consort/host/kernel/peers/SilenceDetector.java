@@ -93,7 +93,7 @@ public final class SilenceDetector {
         return signs.computeIfAbsent(member, id -> new Liveness(id, nowNanos));
     }
 
-    /** Stops watching a member. */
+    /** Stops monitoring a member for silence, and discards its liveness record. */
     public void forget(MemberId member) {
         signs.remove(member);
     }

@@ -305,7 +305,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return epochs.protocolOrNull() != null;
     }
 
-    /** Returns this member's ordinal in the view. */
+    /** Returns the ordinal that the group gave this member when it joined. This is not its rank in the view. */
     public int ordinal() {
         View view = view();
         return view.members().get(view.rankOf(context.self())).ordinal();
@@ -478,7 +478,7 @@ public final class GroupState implements GroupSnapshot.Source {
         return vote.decided().isEmpty() ? Optional.empty() : followChange().or(this::otherTransport);
     }
 
-    /** Applies a block of a backup. */
+    /** Applies a block of log entries that was read from a backup. */
     public void replay(Block block, long firstIndex, long epoch) {
         applier.deliver(block, firstIndex, epoch);
     }

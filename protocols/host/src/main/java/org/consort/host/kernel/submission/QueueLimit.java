@@ -40,7 +40,7 @@ final class QueueLimit {
 
     private long takenSeq;
 
-    // Measurements of the current interval.
+    // These fields hold the measurements of the current interval.
     private long beganNanos;
     private long takenBytes;
     private long shortestBytes;

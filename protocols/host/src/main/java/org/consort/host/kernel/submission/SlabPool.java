@@ -42,12 +42,12 @@ public final class SlabPool {
         }
     }
 
-    /** Returns how many more slabs can be lent. */
+    /** Returns how many more slabs the pool can lend before it reaches its limit. */
     int free() {
         return limit - (int) (lentBytes() / SLAB_BYTES);
     }
 
-    /** Returns how many bytes are lent and not settled. */
+    /** Returns the total size of the lent slabs that still count towards the pool's limit. */
     long lentBytes() {
         lock.lock();
         try {
@@ -57,7 +57,7 @@ public final class SlabPool {
         }
     }
 
-    /** One slab that was lent. */
+    /** A slab (a reference-counted buffer) that the pool has lent out. */
     public final class Loan {
         public final Slab slab;
         private boolean counts = true;

@@ -22,7 +22,7 @@ public abstract class Submission<T> extends CallbackFuture<T> {
     /** Fails the submission, which was not executed or has an unknown outcome. */
     public abstract void fail(Outcome.Failure<?> failure);
 
-    /** Returns the kind of the submission's entry. */
+    /** Returns the kind of log entry that this submission becomes. */
     abstract int kind();
 
     /** Returns a future that passes its outcome on to this future, and that the submitter can't cancel or complete. */

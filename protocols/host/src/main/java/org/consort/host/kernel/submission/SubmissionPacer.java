@@ -38,7 +38,7 @@ public final class SubmissionPacer {
     private long sinceNanos;
     private boolean isHolding;
 
-    /** @param validNanos for how long a request is valid */
+    /** @param validNanos how long a sponsor's request to limit the rate stays in effect, unless it is repeated */
     public SubmissionPacer(long validNanos) {
         this.validNanos = validNanos;
     }

@@ -345,7 +345,7 @@ public final class SubmissionQueue {
         }
     }
 
-    /** Ends {@link #hold}. */
+    /** Releases the submissions that {@link #hold} has held back, so that they can be taken from the queue. */
     public void release() {
         lock.lock();
         try {

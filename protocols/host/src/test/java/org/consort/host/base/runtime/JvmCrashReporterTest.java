@@ -129,7 +129,7 @@ class JvmCrashReporterTest {
 
     @Test
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "it has no SIGTERM")
-    void reporter_survives_a_sigterm_sent_to_all_processes_of_the_service() throws Exception {
+    void reporter_ignores_sigterm_and_still_reports_the_death_of_its_jvm() throws Exception {
         reported.set("a", address(first));
         ProcessHandle reporter = reported.reporter();
         awaitStarted();

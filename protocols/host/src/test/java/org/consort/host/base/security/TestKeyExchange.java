@@ -17,7 +17,7 @@ final class TestKeyExchange {
     private static final byte[] HELLO = {1, 2, 3};
     private static final byte[] ANSWER = {4, 5};
 
-    /** One end, and the result of its last handshake. */
+    /** One side of a key exchange, with the result of its last handshake. */
     static final class End implements KeyExchange.Listener {
         final KeyExchange guard;
         Optional<byte[]> key = Optional.empty();

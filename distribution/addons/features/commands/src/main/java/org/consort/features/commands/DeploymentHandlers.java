@@ -41,7 +41,7 @@ final class DeploymentHandlers {
     private static final String ADVICE = "if the deployment has begun, 'feature history' shows its result";
     private static final List<String> FLAG = List.of("false", "true");
 
-    /** The groups for which a request is in progress. */
+    /** The names of the groups for which a deployment request is in progress. */
     private final Set<String> busy = ConcurrentHashMap.newKeySet();
 
     private final Supplier<Optional<FeatureReader>> reader;

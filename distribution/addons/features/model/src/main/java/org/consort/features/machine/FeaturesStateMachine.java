@@ -208,17 +208,17 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         context().execute(this::act);
     }
 
-    /** May be called from any thread. */
+    /** Returns the submitter of this member's proposals. May be called from any thread. */
     Submitter submitter() {
         return submitter;
     }
 
-    /** May be called from any thread. */
+    /** Returns the immutable summary of the state that users can query. May be called from any thread. */
     FeatureState.Summary summary() {
         return summary;
     }
 
-    /** May be called from any thread. */
+    /** Returns the reason why this member is not ready, or empty if it is ready. May be called from any thread. */
     Optional<String> whyNotReady() {
         return whyNotReady;
     }

@@ -14,7 +14,7 @@ record Task(Operation operation, long round, long revision) {
      */
     static final long NO_ROUND = 0;
 
-    /** The methods of {@link org.consort.spi.feature.FeatureRuntime}. */
+    /** The method of {@link org.consort.spi.feature.FeatureRuntime} that a task calls. */
     enum Operation {
         PREPARE,
         START,

@@ -49,7 +49,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     boolean allowsUnprotected;
     long limitBytes = Jars.MAX_BYTES;
 
-    /** Creates members without runtimes. */
+    /** Creates a cluster of the given size whose members have no feature runtime. */
     Cluster(int size) {
         this(size, 0);
     }

@@ -18,9 +18,12 @@ enum FeaturesFlaw {
     COMMITS_LATE("Readiness"),
     /** The runtime reports a start as complete before it has executed it. */
     STARTS_LATE("Rolling"),
-    /** The runtime reports few primaries when it has many. */
+    /**
+     * The runtime misreports the number of services for which its member is the primary: few when there are many, and
+     * vice versa.
+     */
     MISCOUNTS_PRIMARIES("Rolling"),
-    /** Each chunk is submitted twice. */
+    /** Each chunk of a jar is submitted to the log twice. */
     REPEATS_CHUNKS("JarsOnce"),
     /** The model's timers never expire. */
     LOSES_TIMERS("Termination"),

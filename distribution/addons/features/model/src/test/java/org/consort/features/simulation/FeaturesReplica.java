@@ -42,7 +42,7 @@ final class FeaturesReplica implements StateMachine {
     List<Member> view = List.of();
     long index;
 
-    /** The sender of the last entry. */
+    /** The sender of the log entry that was applied last. */
     MemberId sender;
 
     private final FeaturesRun run;

@@ -8,7 +8,7 @@ import org.consort.scheduler.JobLimits;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.JobTarget;
 
-/** Parses a job in JSON. */
+/** Parses the JSON description of a job. */
 final class JobOrder {
 
     static final String[] FIELDS = {

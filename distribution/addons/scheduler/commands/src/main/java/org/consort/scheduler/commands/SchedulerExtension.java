@@ -29,7 +29,7 @@ public final class SchedulerExtension implements Extension {
     private final Map<String, Scheduler> schedulers = new ConcurrentHashMap<>();
     private final Map<String, Supplier<Map<String, Double>>> checkpointAges = new ConcurrentHashMap<>();
 
-    /** Adds the scheduler of a group. */
+    /** Makes the scheduler of a group available to this extension, under the group's name. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addScheduler(Scheduler scheduler, Map<String, Object> properties) {
         schedulers.put(String.valueOf(properties.get(GROUP)), scheduler);

@@ -50,7 +50,7 @@ public record JobDirectory(Path path) {
      */
     public record Matches(Map<Path, Version> files, Optional<Path> directory) {
 
-        /** Nothing matches. */
+        /** The result when no file or directory matches the checkpoint pattern. */
         public static final Matches NONE = new Matches(Map.of(), Optional.empty());
 
         /**

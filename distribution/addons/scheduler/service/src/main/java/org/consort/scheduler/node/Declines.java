@@ -51,7 +51,10 @@ final class Declines {
         this.context = context;
     }
 
-    /** Begins a new round of considering the queued jobs. */
+    /**
+     * Begins a new pass over the queued jobs: clears the previous pass's reasons for declining jobs, and drops expired
+     * checks and back-offs.
+     */
     void beginRound() {
         long nowNanos = System.nanoTime();
         hanging.removeIf(CompletableFuture::isDone);
@@ -62,7 +65,7 @@ final class Declines {
         context.disk().problem().ifPresent(why -> reasons.put(OfferTable.PAUSED, why));
     }
 
-    /** Returns true if this member currently declines a job. */
+    /** Returns true if this member currently declines to run the given job. */
     boolean declines(JobSpec spec, Needs needs) {
         String key = needs.key();
         Optional<String> why = Optional.ofNullable(backoffs.get(key))

@@ -24,7 +24,7 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The scheduler of a group at this member. */
+/** Runs the job scheduler of one group on this member. */
 final class GroupScheduler implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupScheduler.class);

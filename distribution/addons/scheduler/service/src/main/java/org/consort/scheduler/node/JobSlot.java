@@ -35,7 +35,7 @@ final class JobSlot {
     private static final Logger LOG = LoggerFactory.getLogger(JobSlot.class);
     private static final String CANCELLED = "cancelled";
 
-    /** The objects that all attempts at a member share. */
+    /** The dependencies that are shared by all attempts to run a job on this member. */
     record Context(
             Group group,
             JobTable table,

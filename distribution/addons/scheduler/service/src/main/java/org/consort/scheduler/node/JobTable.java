@@ -325,7 +325,7 @@ final class JobTable {
                 : all.put(CheckpointTable.NAME, Key.of(next.id()), kept.write());
     }
 
-    /** Deletes jobs, provided that none of them has changed. */
+    /** Deletes the given jobs in one transaction, provided that none of them has changed since it was read. */
     CompletableFuture<Outcome<CommitResult>> forget(List<VersionedJob> old) {
         Transaction.Builder all = Transaction.builder();
         for (VersionedJob each : old) {

@@ -92,7 +92,10 @@ final class SignatureRows {
                 .isPresent();
     }
 
-    /** Applies the scheduler's setting {@code unprotected}. */
+    /**
+     * Sets whether this node may run jobs without a valid signature. The value comes from the scheduler's setting
+     * {@code unprotected}.
+     */
     void allowUnsigned(boolean allows) {
         allowsUnsigned = allows;
     }

@@ -224,7 +224,7 @@ public final class CommandProcess {
         return signalUnlessEnding("STOP") && isQuiet();
     }
 
-    /** Ends a pause. */
+    /** Resumes the command after it was paused. */
     public void resume() {
         isPaused = false;
         if (update()) {
@@ -320,7 +320,7 @@ public final class CommandProcess {
             guard.getOutputStream().write((name + "\n").getBytes(StandardCharsets.US_ASCII));
             guard.getOutputStream().flush();
         } catch (IOException e) {
-            // The guard has ended, and the command with it.
+            // The guard process has exited, so the command has ended too.
         } finally {
             lock.unlock();
         }
@@ -382,13 +382,13 @@ public final class CommandProcess {
         return killAfterNanos.get() - (System.nanoTime() - createdNanos);
     }
 
-    /** Kills all processes, and returns when they have ended. */
+    /** Kills the command's processes, and waits for a limited time until they have exited. */
     private void finish(Thread reader) {
         lock.lock();
         try {
             guard.getOutputStream().close();
         } catch (IOException e) {
-            // The guard has ended already.
+            // The guard process has exited already.
         } finally {
             lock.unlock();
         }

@@ -40,7 +40,7 @@ public final class Mailbox implements AutoCloseable {
 
     private final SecureDirectoryStream<Path> directory;
 
-    /** Creates the directory. */
+    /** Creates the mailbox's directory and opens it. */
     @SuppressWarnings("StreamResourceLeak") // The directory stream is closed by close().
     public Mailbox(Path path) throws IOException {
         directory = (SecureDirectoryStream<Path>) Files.newDirectoryStream(Files.createDirectory(path));

@@ -175,7 +175,7 @@ final class TestMembers implements AutoCloseable {
         return directory;
     }
 
-    /** Makes the member leave. */
+    /** Makes the given member leave the group, and waits until it has left. */
     void leave(int member) {
         groups.get(member).leave().join();
     }
