@@ -116,7 +116,7 @@ class FailedRequestsTest {
     }
 
     @Test
-    void a_service_is_not_ready_after_the_node_has_left() throws Exception {
+    void waiting_for_a_service_fails_after_the_node_has_left() throws Exception {
         Group group = joined();
         Services services = group.get(Services.class);
         services.replicate(Runnable.class, "s", () -> {}).stateless().active();

@@ -205,7 +205,7 @@ class RestartTest {
     }
 
     @Test
-    void overwritten_entries_cause_a_warning_if_the_node_crashes_before_it_has_classified_them() {
+    void overwritten_entries_cause_a_warning_if_the_node_crashes_before_deciding_whether_they_need_review() {
         leaderIsOverwritten(false, false)
                 .then(new Fault.Join("a"), 80)
                 .check(

@@ -81,7 +81,7 @@ class SuspendTest {
     }
 
     @Test
-    void node_resumed_with_bootstrap_always_adopts_the_newer_state_instead_of_its_own_older_state() {
+    void resumed_node_adopts_the_newer_state_of_the_others_even_if_bootstrap_is_set_to_always() {
         suspend(a, 5_000, settings.with("bootstrap", "always"));
         write(b, "new");
         suspend(b, 6_000, settings);

@@ -159,7 +159,7 @@ class VersionLevelsTest {
     }
 
     @Test
-    void an_added_model_starts_in_the_same_view_although_the_snapshots_differ() {
+    void added_model_sees_the_same_first_view_at_all_members_even_if_they_restart_from_different_snapshots() {
         new Scenario(1, ABSENT, Flaw.NONE)
                 .restart("c", ABSENT)
                 .settle()

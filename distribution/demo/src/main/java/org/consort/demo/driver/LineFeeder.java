@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Assigns each line to a member, and retries until the line is in the group's text. If the member dies or cannot
  * determine the outcome, the line waits until the log shows whether it was ordered. If it was not, the line is assigned
- * to another member.
+ * again.
  */
 final class LineFeeder {
 

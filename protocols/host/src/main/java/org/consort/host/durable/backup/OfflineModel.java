@@ -89,8 +89,9 @@ public final class OfflineModel {
     }
 
     /**
-     * Returns a proxy whose methods return the given results, by method name. Other calls have no effect: clocks stay
-     * at zero, and futures never complete.
+     * Returns a proxy whose methods return the given results, by method name. Other methods do nothing if they return
+     * void, a boolean (false), a long (0) or a future (which never completes). The remaining methods throw
+     * {@code UnsupportedOperationException}.
      */
     private static <T> T stub(Class<T> type, Map<String, Object> results) {
         Map<Class<?>, Object> nothing = Map.of(

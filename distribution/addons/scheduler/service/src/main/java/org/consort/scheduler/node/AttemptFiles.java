@@ -76,8 +76,8 @@ final class AttemptFiles {
     }
 
     /**
-     * Returns a message for operators that says which checkpoint this attempt resumed from, or that it started over;
-     * empty for the first attempt.
+     * Returns a message for operators that says which checkpoint this attempt resumed from, or that it started over. It
+     * is empty at the job's first start, and if the job has no checkpoint policy.
      */
     String origin() {
         return origin;
