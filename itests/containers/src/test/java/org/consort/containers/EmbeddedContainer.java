@@ -41,6 +41,8 @@ import org.osgi.framework.wiring.FrameworkWiring;
 /** Runs the distribution's bundles in an OSGi framework inside this JVM, with its own home. */
 final class EmbeddedContainer implements AutoCloseable {
 
+    private static final String NO_GROUP = "no group";
+
     private static final long STOP_MILLIS = 30_000;
 
     private final TestHome home;
@@ -274,7 +276,9 @@ final class EmbeddedContainer implements AutoCloseable {
                 count + " members",
                 () -> {
                     Object view = ask("view");
-                    return view.getClass().getMethod("size").invoke(view).equals(count);
+                    // A node may leave and rejoin after a refresh has finished, and has no group meanwhile.
+                    return !view.equals(NO_GROUP)
+                            && view.getClass().getMethod("size").invoke(view).equals(count);
                 },
                 home::log);
     }
@@ -298,7 +302,7 @@ final class EmbeddedContainer implements AutoCloseable {
                 return result;
             }
         }
-        return "no group";
+        return NO_GROUP;
     }
 
     private Collection<ServiceReference<?>> find(String type, String filter) throws InvalidSyntaxException {
