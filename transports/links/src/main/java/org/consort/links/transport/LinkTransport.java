@@ -57,7 +57,7 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
     /**
      * Starts an event loop.
      *
-     * @param name the name for the loop's thread, which must run as {@link ThreadRole#EVENT_LOOP}
+     * @param name the name for the loop's thread, which must run as {@code ThreadRole.EVENT_LOOP}
      * @param started must be called with that thread, so that {@link #close} can wait for it
      */
     protected abstract L startLoop(String name, Consumer<Thread> started);
