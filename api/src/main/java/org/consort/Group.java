@@ -86,7 +86,11 @@ public interface Group extends Messenger {
             ENTRIES_OVERWRITTEN,
             /** This node can't send its state to nodes that are joining the group. */
             TRANSFER_FAILING,
-            /** A model refuses requests at this node, because its bundle is being replaced. */
+            /**
+             * A model refuses requests at this node, because its bundle is being replaced. The node is not
+             * {@linkplain Status#isReady ready}. So that an ordinary update does not affect readiness, the condition is
+             * raised only after two seconds, unless the node's models were not ready before the update.
+             */
             MODEL_MISSING,
             /**
              * A part of a model is not serving requests yet, for example because it is loading its state. The node is
@@ -278,11 +282,13 @@ public interface Group extends Messenger {
         }
 
         /**
-         * Returns true if no part of any model has failed or is still starting on this node. The node's own state is
-         * not considered.
+         * Returns true if no model is missing on this node, and no part of a model has failed or is still starting. The
+         * node's own state is not considered.
          */
         public boolean areModelsReady() {
-            return !has(Condition.Kind.MODEL_FAILED) && !has(Condition.Kind.MODEL_STARTING);
+            return !has(Condition.Kind.MODEL_FAILED)
+                    && !has(Condition.Kind.MODEL_MISSING)
+                    && !has(Condition.Kind.MODEL_STARTING);
         }
 
         /**

@@ -106,7 +106,7 @@ final class WriteSet {
         }
     }
 
-    /** Marks the positions of this set's written bytes in {@code decided}, without copying the bytes. */
+    /** Sets {@code decided[i]} to true if this set has written the byte at {@code offset + i} of the region. */
     void decide(long region, long offset, boolean[] decided) {
         over(region, offset, new byte[decided.length], decided);
     }

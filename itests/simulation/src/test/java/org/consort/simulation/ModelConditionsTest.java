@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.Group.Condition;
 import org.consort.Group.Condition.Kind;
@@ -119,6 +120,40 @@ class ModelConditionsTest extends Scenarios {
         old.raise("late", FAILED);
 
         assertFalse(status("b").has(Kind.MODEL_FAILED));
+    }
+
+    @Test
+    void node_with_a_failed_model_is_never_ready_while_the_bundle_of_the_model_is_updated() {
+        cluster.startAll("a", "b");
+        Object factory = cluster.historyFactory("b");
+        context("b").raise("part", FAILED);
+
+        CompletableFuture<Boolean> released = cluster.release("b", factory);
+        cluster.await("the release of the bundle", () -> {
+            assertFalse(status("b").isReady());
+            return released.isDone();
+        });
+        cluster.run(1000);
+        assertFalse(status("b").isReady());
+
+        assertTrue(cluster.install("b", factory));
+        assertTrue(status("b").isHealthy());
+    }
+
+    @Test
+    void node_is_not_ready_once_the_bundle_of_a_model_has_been_stopped_for_two_seconds() {
+        cluster.startAll("a", "b");
+        Object factory = cluster.historyFactory("b");
+
+        cluster.replaced(cluster.release("b", factory));
+        cluster.run(1000);
+        assertTrue(status("b").isHealthy());
+        cluster.run(2000);
+        assertTrue(status("b").has(Kind.MODEL_MISSING));
+        assertFalse(status("b").isReady());
+
+        assertTrue(cluster.install("b", factory));
+        assertTrue(status("b").isHealthy());
     }
 
     @Test

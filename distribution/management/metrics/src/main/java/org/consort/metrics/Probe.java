@@ -48,8 +48,7 @@ enum Probe {
                 } else if (!ofExtensions.isEmpty()) {
                     ofExtensions.forEach(fault -> faults.add(fault.summary()));
                 } else if (!status.areModelsReady()) {
-                    faults.add("a model of group '" + group.name() + "' "
-                            + (status.has(Group.Condition.Kind.MODEL_FAILED) ? "has failed" : "is starting"));
+                    faults.add("a model of group '" + group.name() + "' " + describeModels(status));
                 } else if (!status.isReady()) {
                     faults.add("the vote of this node in group '" + group.name() + "' does not count");
                 }
@@ -84,6 +83,13 @@ enum Probe {
     };
 
     abstract void collectFaults(MonitoredNode node, List<String> faults);
+
+    private static String describeModels(Group.Status status) {
+        if (status.has(Group.Condition.Kind.MODEL_FAILED)) {
+            return "has failed";
+        }
+        return status.has(Group.Condition.Kind.MODEL_MISSING) ? "is being replaced" : "is starting";
+    }
 
     /** Returns the name of this probe in URLs and health check tags. */
     String label() {

@@ -69,6 +69,7 @@ class ProbeTest {
             quoteCharacter = '"',
             value = {
                 "MODEL_FAILED, false, a model of group 'orders' has failed",
+                "MODEL_MISSING, false, a model of group 'orders' is being replaced",
                 "MODEL_STARTING, false, a model of group 'orders' is starting",
                 "NOT_VOTING, false, the vote of this node in group 'orders' does not count",
                 "MODEL_DEGRADED, true, group 'orders' is ACTIVE with a warning"

@@ -81,6 +81,11 @@ public final class Conditions {
             set(nowNanos < dueNanos ? "" : why);
         }
 
+        /** Makes the next call of {@link #setIfLasting} raise the condition at once, if that call has a message. */
+        public void skipDelay() {
+            dueNanos = clock.getAsLong();
+        }
+
         public void clear() {
             set("");
         }

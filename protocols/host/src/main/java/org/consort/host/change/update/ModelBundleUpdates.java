@@ -429,6 +429,11 @@ public final class ModelBundleUpdates {
     }
 
     private void saved(Update update, Optional<String> failure) {
+        if (!context(update).group().status().areModelsReady()) {
+            // The state machine's conditions end with it, but stopping a bundle must not make this node ready.
+            missing.skipDelay();
+            tick();
+        }
         stop(update);
         context(update).close();
         update.slot.leave(update.refusal());
