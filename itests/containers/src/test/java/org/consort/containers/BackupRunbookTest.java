@@ -19,7 +19,7 @@ class BackupRunbookTest extends ContainerFixture {
                 StandardOpenOption.APPEND);
         home.run("start").expect(0);
         new DocumentedSession(folder, ConsortScript.distribution().resolve("bin"))
-                .follow("docs/operations/backup.md", page -> page);
+                .follow("docs/operations/backup.md", 11, page -> page);
         Await.until(
                 "the node has deleted its copy",
                 () -> Files.notExists(home.folder().resolve("data/log-main/backup")),

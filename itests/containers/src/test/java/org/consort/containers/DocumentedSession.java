@@ -22,30 +22,36 @@ import org.consort.processes.Program.Result;
  *
  * @param folder the working directory
  * @param programs a folder of additional programs, which is put first on the {@code PATH}
+ * @param repeated matches the commands that are retried until their output matches the page. Repeating them must have
+ *     no side effects
  */
-record DocumentedSession(Path folder, Path programs) {
+record DocumentedSession(Path folder, Path programs, Pattern repeated) {
 
     private static final Pattern CONSOLE = Pattern.compile("```console\\n(.*?)```", Pattern.DOTALL);
     private static final Pattern STEP = Pattern.compile("\\$ (.*)\\n((?:[^$].*\\n)*)");
 
-    /**
-     * Matches the commands that are retried until their output matches the page. Repeating them has no side effects.
-     */
-    private static final Pattern REPEATED =
-            Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|stack show|inventory|ticket:next)\\b.*");
+    /** Matches the commands whose output shows the result of an asynchronous command in one of the guides. */
+    private static final Pattern REPEATED_IN_GUIDES =
+            Pattern.compile(".*\\b(job list|job history|group \\w+|stack list|inventory|ticket:next)\\b.*");
 
     private static final int COMMAND_SECONDS = 200;
 
     /** A command and its expected output, which is empty if the output does not matter. */
     private record Step(String command, List<String> expected) {}
 
-    /** Runs all commands that the given documentation page shows. */
-    void follow(String page, UnaryOperator<String> adapted) throws Exception {
+    DocumentedSession(Path folder, Path programs) {
+        this(folder, programs, REPEATED_IN_GUIDES);
+    }
+
+    /**
+     * Runs all commands that the given documentation page shows, and fails if it finds fewer than {@code minimumSteps}.
+     */
+    void follow(String page, int minimumSteps, UnaryOperator<String> adapted) throws Exception {
         List<Step> steps = steps(adapted.apply(Files.readString(Path.of("../..").resolve(page))));
-        assertTrue(steps.size() > 5, steps.toString());
+        assertTrue(steps.size() >= minimumSteps, steps.toString());
         for (Step step : steps) {
             AtomicReference<Result> last = new AtomicReference<>(run(step));
-            if (REPEATED.matcher(step.command).matches()) {
+            if (repeated.matcher(step.command).matches()) {
                 Await.until(
                         step.toString(),
                         () -> {

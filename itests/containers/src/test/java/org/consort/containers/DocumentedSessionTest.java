@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -38,7 +39,7 @@ class DocumentedSessionTest {
         homes = made.stream().map(home -> folder.resolve(home.name())).toList();
         program("bin/consort", "exec " + ConsortScript.distribution().resolve("bin/consort") + " \"$@\"");
 
-        new DocumentedSession(folder, folder).follow("docs/guide/scheduler.md", page -> {
+        new DocumentedSession(folder, folder).follow("docs/guide/scheduler.md", 11, page -> {
             String text = page;
             for (int number = 0; number < made.size(); number++) {
                 text = text.replace(
@@ -52,7 +53,8 @@ class DocumentedSessionTest {
     void the_readme_leads_to_a_group_that_switches_its_stack_through_config_admin() throws Exception {
         prepareSandbox();
 
-        new DocumentedSession(folder, folder).follow("README.md", page -> page);
+        // Config Admin delivers the edited file asynchronously.
+        new DocumentedSession(folder, folder, Pattern.compile(".* stack show .*")).follow("README.md", 8, page -> page);
     }
 
     /** The build is the only step of the tutorial that this test skips, because everything is built already. */
@@ -67,7 +69,7 @@ class DocumentedSessionTest {
         String offline = "feature install --repository " + System.getProperty("consort.maven.repository");
 
         new DocumentedSession(folder, folder.resolve("programs"))
-                .follow("docs/guide/tutorial.md", page -> page.replace("feature install", offline));
+                .follow("docs/guide/tutorial.md", 11, page -> page.replace("feature install", offline));
     }
 
     private void prepareSandbox() throws IOException {
