@@ -48,12 +48,6 @@ class StartupServerTest {
         }
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = bound(0)) {
-            return socket.getLocalPort();
-        }
-    }
-
     private Path configure(int port) throws IOException {
         return Files.write(folder.resolve("http.cfg"), List.of("# where", "host = ", "port = " + port));
     }
@@ -91,7 +85,7 @@ class StartupServerTest {
 
     @Test
     void liveness_probe_gets_200_and_all_other_requests_get_503() throws IOException {
-        int port = freePort();
+        int port = FreePorts.next();
         try (StartupServer unused = open(configure(port))) {
             String live = ask(port, "GET /health/live HTTP/1.1");
             assertTrue(live.startsWith("HTTP/1.1 200 OK\r\n"), live);
@@ -109,7 +103,7 @@ class StartupServerTest {
 
     @Test
     void silent_client_does_not_delay_probes_and_close_frees_the_port_immediately() throws IOException {
-        int port = freePort();
+        int port = FreePorts.next();
         StartupServer open = open(configure(port));
         try (Socket silent = connect(port)) {
             assertTrue(ask(port, "GET /health/live HTTP/1.1").contains("200 OK"));
@@ -123,7 +117,7 @@ class StartupServerTest {
 
     @Test
     void server_stops_when_the_http_configuration_file_is_deleted() throws IOException {
-        int port = freePort();
+        int port = FreePorts.next();
         Path configuration = configure(port);
         StartupServer open = open(configuration);
         try (Socket client = connect(port)) {
@@ -145,7 +139,7 @@ class StartupServerTest {
 
     @Test
     void idle_connections_do_not_lock_out_a_probe() throws IOException {
-        int port = freePort();
+        int port = FreePorts.next();
         List<Socket> idle = new ArrayList<>();
         try (StartupServer unused = open(configure(port))) {
             while (idle.size() < 100) {

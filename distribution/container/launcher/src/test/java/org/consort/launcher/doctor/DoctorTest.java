@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.BindException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.consort.MemberId;
+import org.consort.launcher.FreePorts;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
@@ -36,8 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 class DoctorTest {
 
     private static final long HOUR_MILLIS = 3_600_000;
-
-    private static int nextPort = 19_000;
 
     @TempDir
     private Path home;
@@ -74,15 +72,8 @@ class DoctorTest {
                 Map.of("name", "main", "security", "encrypted", "security.secrets", secrets.toString()));
     }
 
-    /** Returns an address below the ephemeral ports, so that a member that binds port 0 can't take it afterwards. */
     private static String freeAddress() throws IOException {
-        for (int port = nextPort++; ; port = nextPort++) {
-            try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
-                return "127.0.0.1:" + socket.getLocalPort();
-            } catch (BindException inUse) {
-                // Try the next port.
-            }
-        }
+        return "127.0.0.1:" + FreePorts.next();
     }
 
     private void write(String pid, String... lines) throws IOException {
