@@ -8,7 +8,6 @@ import java.net.SocketAddress;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.consort.MemberId;
 import org.consort.spi.transport.Transport;
 import org.junit.jupiter.api.Test;
@@ -76,7 +75,7 @@ public interface GreetingContract extends UsesTestBed {
     @Test
     default void flood_of_silent_connections_does_not_prevent_a_member_from_linking() throws IOException {
         TestMember a = bed().member("a");
-        TestMember b = bed().member(bed().transport(Map.of("handshake.ms", "60000")), "g", new MemberId("b", 1));
+        TestMember b = bed().member("b");
         List<SocketChannel> silent = new ArrayList<>();
         try {
             for (int i = 0; i < SILENT_CONNECTIONS; i++) {
