@@ -182,7 +182,7 @@ class GroupClientTest {
     }
 
     @Test
-    void leader_resignation_pending_while_the_model_is_unloaded_completes_after_the_client_is_closed()
+    void leader_that_resigns_and_closes_its_client_during_a_model_update_loses_the_leadership_after_the_update()
             throws InterruptedException {
         Group group = consort.group("a");
         GroupClient client = new GroupClient(group, "bundle shop");
