@@ -26,7 +26,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     private boolean out;
     private String why = "";
 
-    /** Wraps a context. The wrapper forwards all calls until it is shut. */
+    /** Wraps a context. Once the wrapper is shut, it suppresses deliveries and other events, but still sends frames. */
     public GatedContext(ProtocolContext context) {
         this(context, block -> {});
     }

@@ -19,7 +19,7 @@ class CallsExactlyOnceTest {
     private final CallsExactlyOnce calls = new CallsExactlyOnce();
 
     @BeforeEach
-    void record_a_correct_history() {
+    void recordCorrectHistory() {
         List.of("a", "b", "c", "d").forEach(calls::called);
         calls.acknowledged("a", new CallsExactlyOnce.Told("one", 1, "a"), 10);
         calls.unknown("b");

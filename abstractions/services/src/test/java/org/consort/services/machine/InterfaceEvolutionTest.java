@@ -209,8 +209,8 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void new_record_component_stays_empty_even_if_another_overload_has_one_of_that_name(@TempDir Path folder)
-            throws Exception {
+    void new_record_component_is_dropped_while_a_replica_lacks_it_even_if_another_overload_has_that_component(
+            @TempDir Path folder) throws Exception {
         List<String> received = new ArrayList<>();
         Class<?> next = release(folder.resolve("2"), "String item, String note");
         record(0, release(folder.resolve("1"), "String item"), received);

@@ -228,7 +228,6 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return Objects.requireNonNull(present, "no log is open").epochLog();
     }
 
-    /** See {@link LogCompactor#isOutrun}. */
     @Override
     public boolean isLogTooLong() {
         LogCompactor compactor = present;
