@@ -169,11 +169,11 @@ class ConsolePageTest {
         pulse.withObject("/group").put("why", "another group with this name is running, with x");
         open(pulse);
         browser.await("#story", "Another group with this name is running, with x.");
-        browser.await("h1", "Degraded, but can bear 1 more failure");
+        browser.await("h1", "Degraded, but can tolerate 1 more failure");
 
         pulse.withObject("/group/members/2").put("suspected", true);
         node.show(pulse);
-        browser.await("h1", "Degraded, and can't bear a failure");
+        browser.await("h1", "Degraded, and can't tolerate a failure");
     }
 
     @Test

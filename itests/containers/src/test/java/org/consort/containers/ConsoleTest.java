@@ -42,7 +42,7 @@ class ConsoleTest extends ContainerFixture {
             browser.open("http://any:" + token + "@127.0.0.1:" + port + "/console/icon.svg");
             browser.open("http://127.0.0.1:" + port + "/");
             browser.await("#story", "3 members in a ring, over tcp");
-            browser.await("h1", "Healthy, and can bear 1 failure");
+            browser.await("h1", "Healthy, and can tolerate 1 failure");
             assertEquals("Skip to members", browser.press(Keys.TAB).getText());
 
             browser.click("#stack label", "quorum");
@@ -61,7 +61,7 @@ class ConsoleTest extends ContainerFixture {
             browser.awaitNo("#table tr[data-member=c]", "c");
 
             assertEquals(360, browser.widthAt(360));
-            browser.await("h1", "Healthy, but can't bear a failure");
+            browser.await("h1", "Healthy, but can't tolerate a failure");
 
             checkLists(browser);
         }

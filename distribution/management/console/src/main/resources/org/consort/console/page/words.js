@@ -87,9 +87,9 @@ export function headline(group) {
   // A member that does not respond is still in the view, but already counts as one of the tolerated failures.
   const spare = group.failureTolerance - group.members.filter(isAway).length;
   if (spare <= 0) {
-    return `${alarm(group) ? "Degraded, and" : "Healthy, but"} can't bear a failure`;
+    return `${alarm(group) ? "Degraded, and" : "Healthy, but"} can't tolerate a failure`;
   }
-  return alarm(group) ? `Degraded, but can bear ${plural(spare, "more failure")}` : `Healthy, and can bear ${plural(spare, "failure")}`;
+  return alarm(group) ? `Degraded, but can tolerate ${plural(spare, "more failure")}` : `Healthy, and can tolerate ${plural(spare, "failure")}`;
 }
 
 // Describes the group's members and its stack.
@@ -148,7 +148,7 @@ function news(group, events, now) {
     return `${event(last, ` ${since(last.time, now)} ago`)}.`;
   }
   return group.members.length === 1
-    ? "Three members can bear the loss of a machine."
+    ? "Three members can tolerate the loss of a machine."
     : "All members are connected.";
 }
 
