@@ -88,8 +88,9 @@ public interface Group extends Messenger {
             TRANSFER_FAILING,
             /**
              * A model refuses requests at this node, because its bundle is being replaced. The node is not
-             * {@linkplain Status#isReady ready}. So that an ordinary update does not affect readiness, the condition is
-             * raised only after two seconds, unless the node's models were not ready before the update.
+             * {@linkplain Status#isReady ready}. The condition is raised when the model has refused requests for two
+             * seconds, so a quick update does not affect readiness. If a model of this node was not ready anyway, it is
+             * raised as soon as the old state machine stops.
              */
             MODEL_MISSING,
             /**

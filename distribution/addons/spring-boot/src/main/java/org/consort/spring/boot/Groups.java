@@ -14,8 +14,8 @@ record Groups(List<Group> all) {
      * Returns the health status of the least healthy group. The status is meant for a readiness probe, so it stays UP
      * once a node has received the group's data, even if the group blocks: all instances block together, and would
      * otherwise take the whole application out of service. An instance is out of service while a part of a model has
-     * failed or is starting, or while the group runs without this instance's vote, so that a rolling deployment stops
-     * at that instance.
+     * failed, is starting or is missing, or while the group runs without this instance's vote, so that a rolling
+     * deployment stops at that instance.
      */
     String status() {
         if (all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {
