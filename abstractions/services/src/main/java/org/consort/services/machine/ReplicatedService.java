@@ -139,7 +139,7 @@ final class ReplicatedService implements ReplicationContext {
         return machine.localReplica(name());
     }
 
-    /** Whether another object may create the service again, because that loses no state. */
+    /** Returns true if a new registration may create the service again, because no state would be lost. */
     boolean canBeCreated() {
         return replicas.isEmpty() && !(descriptor.stateful() && state.hasCheckpoint());
     }

@@ -38,8 +38,8 @@ final class SlowFollower {
     }
 
     /**
-     * Ends this member if it is too slow, and the group can do without it. Called at every tick while this node is a
-     * member.
+     * Makes this member rejoin if its disk can't write a snapshot as fast as the group writes, and the group can do
+     * without this member. Called at every tick while this node is a member.
      */
     void tick(long nowNanos) {
         if (!storage.isSnapshotOutrun()) {

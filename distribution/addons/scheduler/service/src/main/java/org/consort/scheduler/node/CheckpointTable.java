@@ -52,8 +52,8 @@ final class CheckpointTable {
                         signatures.sign(session, newest);
                     });
             before.removeAll(vouchers(after));
-            // Keep the input's voucher, because it is also used to distinguish a repeated submission from a different
-            // one.
+            // Keep the row with the input's digest. If the job's ID is submitted again, the digest tells
+            // a retry from a different job.
             before.remove(AttemptRows.inputVoucher(id));
             before.forEach(dropped -> {
                 session.delete(JobTable.SUBMISSIONS, dropped);

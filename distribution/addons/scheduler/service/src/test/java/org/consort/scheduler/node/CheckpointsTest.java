@@ -224,7 +224,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void last_good_checkpoint_is_kept_if_a_full_disk_or_an_outside_link_prevents_the_next() throws Exception {
+    void last_good_checkpoint_is_kept_if_the_disk_is_full_or_a_symlink_leaves_the_job_directory() throws Exception {
         start("");
         commit(1);
         Path link = Files.createSymbolicLink(directory.resolve("hosts"), Path.of("/etc/hosts"));
