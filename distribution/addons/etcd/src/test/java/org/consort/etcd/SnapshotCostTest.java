@@ -20,13 +20,14 @@ class SnapshotCostTest {
         Database database = group.get(Database.class);
         database.create("t").join();
         database.put("t", Key.of("cold"), new byte[1_000_000]).join();
+        long before = group.statistics().number("storage.generation");
         for (int i = 0; i < 150; i++) {
             database.put("t", Key.of("hot"), new byte[5_000]).join();
         }
 
-        // Expect at most six snapshots: the initial one, at most one for each of the large row's four blocks while the
-        // row is incomplete, and one that contains the row.
-        long snapshots = group.statistics().number("storage.generation");
-        assertTrue(snapshots <= 6, snapshots + " snapshots");
+        // The first snapshot during the small writes contains the large row. The log may then grow as large as that
+        // snapshot, and the small writes together are smaller.
+        long snapshots = group.statistics().number("storage.generation") - before;
+        assertTrue(snapshots <= 1, snapshots + " snapshots");
     }
 }
