@@ -233,7 +233,7 @@ class DistributedMapTest {
     }
 
     @Test
-    void changing_a_component_type_or_adding_a_component_to_a_key_is_rejected() {
+    void changing_the_type_of_a_value_component_or_adding_a_key_component_is_rejected() {
         record Wider(String owner, long items) {}
         Group group = consort.group("a");
         DistributedMap.of(group, "c", V1.Line.class, V1.Cart.class)

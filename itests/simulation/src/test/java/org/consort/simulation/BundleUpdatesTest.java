@@ -154,7 +154,7 @@ class BundleUpdatesTest {
 
     @Test
     @Tag("full")
-    void ring_keeps_its_guarantees_while_modules_are_replaced_with_fresh_random_seeds() {
+    void ring_keeps_its_guarantees_during_random_module_updates_with_fresh_seeds() {
         Seeds.fresh("replaced", 20).forEach(RingRuns.REPLACED::pass);
     }
 }

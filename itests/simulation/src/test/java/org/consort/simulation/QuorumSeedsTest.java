@@ -7,12 +7,12 @@ import org.junit.jupiter.api.Test;
 class QuorumSeedsTest {
 
     @FixedSeeds(2_000)
-    void quorum_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
+    void quorum_protocol_without_the_host_violates_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.BARE::pass);
     }
 
     @FixedSeeds(100)
-    void complete_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.WORLD::pass);
     }
 
@@ -22,7 +22,7 @@ class QuorumSeedsTest {
     }
 
     @FixedSeeds(40)
-    void groups_that_are_often_quiescent_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void groups_that_are_often_quiescent_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.SPARSE::pass);
         seeds.forEach(QuorumRuns.DURABLE_SPARSE::pass);
     }

@@ -43,22 +43,23 @@ class ReadsTest {
     private static final int MAX_SEEDS = 300;
 
     @FixedSeeds(300)
-    void ring_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
+    void ring_protocol_without_the_host_violates_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READS::pass);
     }
 
     @FixedSeeds(300)
-    void quorum_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
+    void quorum_protocol_without_the_host_violates_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READS::pass);
     }
 
     @FixedSeeds(100)
-    void complete_nodes_on_the_ring_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_on_the_ring_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READERS::pass);
     }
 
     @FixedSeeds(100)
-    void complete_nodes_that_change_their_protocol_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_that_change_their_protocol_violate_no_property_under_random_faults_with_fixed_seeds(
+            Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READERS::pass);
     }
 

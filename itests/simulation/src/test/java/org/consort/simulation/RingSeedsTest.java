@@ -9,12 +9,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RingSeedsTest {
 
     @FixedSeeds(1_900)
-    void ring_protocol_without_the_host_passes_fixed_seeds(Seeds.Chunk seeds) {
+    void ring_protocol_without_the_host_violates_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.BARE::pass);
     }
 
     @FixedSeeds(300)
-    void complete_nodes_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.WORLD::pass);
     }
 
@@ -67,12 +67,14 @@ class RingSeedsTest {
     }
 
     @FixedSeeds(100)
-    void ring_protocol_without_the_host_passes_fixed_seeds_with_large_blocks(Seeds.Chunk seeds) {
+    void ring_protocol_without_the_host_violates_no_property_under_random_faults_with_fixed_seeds_and_large_blocks(
+            Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.LARGE::pass);
     }
 
     @FixedSeeds(100)
-    void complete_nodes_that_compare_their_states_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void complete_nodes_that_compare_their_states_violate_no_property_under_random_faults_with_fixed_seeds(
+            Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.CONSISTENCY::pass);
     }
 
@@ -84,7 +86,7 @@ class RingSeedsTest {
     }
 
     @FixedSeeds(200)
-    void rings_that_bypass_members_pass_fixed_seeds(Seeds.Chunk seeds) {
+    void rings_that_bypass_members_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.BYPASS::pass);
     }
 

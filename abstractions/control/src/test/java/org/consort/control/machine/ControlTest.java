@@ -312,7 +312,7 @@ class ControlTest {
     }
 
     @Test
-    void inline_change_needs_only_one_log_entry() {
+    void control_change_with_an_inline_handler_needs_only_one_log_entry() {
         int before = log.events.size();
         CompletableFuture<Outcome<Decision>> conclusion = submit(Change.of(Recorder.LINES, "one line"));
         log.settle();

@@ -71,7 +71,7 @@ class ReleasesTest {
     }
 
     @Test
-    void applied_write_is_read_from_the_replica_even_before_its_future_completes() {
+    void own_applied_write_does_not_hide_a_later_write_even_before_its_future_completes() {
         Cluster.Node node = cluster.nodes.get(0);
         node.lags = true;
         here.setLong(0, 1);

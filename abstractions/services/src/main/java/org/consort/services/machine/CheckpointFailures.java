@@ -41,7 +41,10 @@ final class CheckpointFailures {
         count = 0;
     }
 
-    /** Resets the failure count and the allowances of all methods. Called when a user asks for a checkpoint. */
+    /**
+     * Resets the failure count and the call allowances of the service's methods. Called when a user asks for a
+     * checkpoint.
+     */
     void renew() {
         count = 0;
         usedBytes.clear();
