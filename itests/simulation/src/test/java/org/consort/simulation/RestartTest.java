@@ -28,6 +28,7 @@ import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,15 +205,45 @@ class RestartTest {
                 .run();
     }
 
-    @Test
-    void overwritten_entries_cause_a_warning_if_the_node_crashes_before_deciding_whether_they_need_review() {
-        leaderIsOverwritten(false, false)
+    /**
+     * Returns a scenario in which node a has overwritten entries, and has not decided yet whether they need a review.
+     */
+    private static DurableScenario decisionIsPending() {
+        return leaderIsOverwritten(false, false)
                 .then(new Fault.Join("a"), 80)
                 .check(
                         "a",
                         process -> assertTrue(
                                 process.files().containsKey("overwritten-000000001.pending"),
+                                process.files().keySet()::toString));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, overwritten-000000001", "true, overwritten-000000001.review"})
+    void node_that_rejoins_before_deciding_on_overwritten_entries_warns_only_if_another_voter_has_restarted(
+            boolean doesAnotherRestart, String file) {
+        DurableScenario scenario = decisionIsPending()
+                .then(new Fault.FalseEvidence("c", "a"), 1)
+                .then(new Fault.FalseEvidence("b", "a"), 50);
+        if (doesAnotherRestart) {
+            scenario.then(new Fault.Kill("b", true, Fault.DiskFate.KEPT, 10), 1);
+        }
+        scenario.pause(2_000)
+                .check(
+                        "a",
+                        process -> assertEquals(1, process.group().statistics().number("rejoins")))
+                .check(
+                        "a",
+                        process -> assertTrue(
+                                process.files().containsKey(file),
                                 process.files().keySet()::toString))
+                .has("a", status -> status.has(Kind.ENTRIES_OVERWRITTEN) == doesAnotherRestart)
+                .run();
+    }
+
+    @Test
+    void overwritten_entries_cause_a_warning_if_the_node_crashes_before_deciding_whether_they_need_review() {
+        decisionIsPending()
                 .then(new Fault.Kill("a", true, Fault.DiskFate.KEPT, 10))
                 .has("a", status -> status.has(Kind.ENTRIES_OVERWRITTEN))
                 .run();

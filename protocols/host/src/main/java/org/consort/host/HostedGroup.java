@@ -52,6 +52,7 @@ import org.consort.host.direct.DirectMessages;
 import org.consort.host.direct.GroupMessenger;
 import org.consort.host.durable.backup.LiveBackup;
 import org.consort.host.durable.backup.StateRescue;
+import org.consort.host.durable.recovery.PendingOverwrites;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.GroupStatus;
@@ -91,6 +92,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     private final GroupContext groupContext;
     private final GroupStatus status;
     private final RetainedState retained;
+    private final PendingOverwrites pendingOverwrites = new PendingOverwrites();
     private final StateRescue rescue;
     private final GroupModels models;
     private final RejoinBackoff ejections;
@@ -226,6 +228,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     @Override
     public RetainedState retained() {
         return retained;
+    }
+
+    @Override
+    public PendingOverwrites pendingOverwrites() {
+        return pendingOverwrites;
     }
 
     @Override

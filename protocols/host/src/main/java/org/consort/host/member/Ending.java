@@ -88,6 +88,7 @@ final class Ending {
                 parts.driver::close,
                 parts.epochs::close,
                 parts.storage::close,
+                parts.recovery::close,
                 parts.protocolUpdate::close,
                 parts.transportUpdate::close,
                 () -> parts.crashReports.close(hasLeft, owner.request() == MemberEnd.Request.SUSPEND),

@@ -7,6 +7,7 @@ import org.consort.DirectMessage;
 import org.consort.Group;
 import org.consort.host.admission.policy.MemberEnd;
 import org.consort.host.durable.backup.StateRescue;
+import org.consort.host.durable.recovery.PendingOverwrites;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.retained.RetainedState;
@@ -24,6 +25,9 @@ public interface MemberOwner {
 
     /** Returns the state that an earlier incarnation may have retained. */
     RetainedState retained();
+
+    /** Returns the decision on overwritten log entries that the previous incarnation may have left pending. */
+    PendingOverwrites pendingOverwrites();
 
     /** Returns the component that saves state which this node gives up to rescue files. */
     StateRescue rescue();

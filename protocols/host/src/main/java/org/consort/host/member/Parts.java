@@ -160,8 +160,17 @@ final class Parts {
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
         admission = new AdmissionPolicy(context, state, peerLinks);
         replicas = new Replicas(context, state, membership, models, peerLinks, admission::refusal);
-        recovery =
-                new GroupRecovery(context, state, retained, membership, models, storage, peerLinks, replicas, redirect);
+        recovery = new GroupRecovery(
+                context,
+                state,
+                retained,
+                membership,
+                models,
+                storage,
+                peerLinks,
+                replicas,
+                redirect,
+                owner.pendingOverwrites());
         remainingCopies = new RemainingCopies(context, state, retained, peerLinks, upcalls);
         joiner = new Joiner(
                 context, state, retained, membership, models, peerLinks, search, recovery, crashReports, redirect);

@@ -131,7 +131,8 @@ public final class GroupRecovery implements MembershipListener {
             LogStorage storage,
             PeerLinks peers,
             Replicas replicas,
-            TransportRedirect redirect) {
+            TransportRedirect redirect,
+            PendingOverwrites pendingOverwrites) {
         this.context = context;
         this.state = state;
         this.retained = retained;
@@ -142,7 +143,7 @@ public final class GroupRecovery implements MembershipListener {
         this.peers = peers;
         this.replicas = replicas;
         this.redirect = redirect;
-        this.overwriteWarning = new OverwriteWarning(context, state, storage, replicas);
+        this.overwriteWarning = new OverwriteWarning(context, state, storage, replicas, pendingOverwrites);
         this.readOverdue = context.conditions().source(Condition.Kind.DISK_FAILING);
         this.suspicionNanos = context.settings().timing().suspicionNanos();
     }
@@ -668,6 +669,11 @@ public final class GroupRecovery implements MembershipListener {
     /** See {@link org.consort.spi.protocol.DurableContext#overwritten}. */
     public void overwritten(Block block, long firstIndex) {
         save(block, firstIndex, overwriteWarning.overwritten(state.view(), false));
+    }
+
+    /** Called when the member ends, after its storage is closed. */
+    public void close() {
+        overwriteWarning.close();
     }
 
     private void save(Block block, long firstIndex, boolean needsDecision) {

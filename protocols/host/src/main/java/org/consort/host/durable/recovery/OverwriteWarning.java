@@ -36,6 +36,7 @@ final class OverwriteWarning {
     private final GroupState state;
     private final LogStorage storage;
     private final Replicas replicas;
+    private final PendingOverwrites pending;
     private final Conditions.Source condition;
 
     /**
@@ -45,7 +46,8 @@ final class OverwriteWarning {
     private final Map<VoterId, String> witnesses = new HashMap<>();
 
     /**
-     * True if a snapshot has replaced the entries, so that this node has not seen all views since they were written.
+     * True if a snapshot has replaced the entries, or if the member has rejoined since. This node may then not see all
+     * views since the entries were written, and may replay earlier views, so only the current view counts.
      */
     private boolean hasMissedViews;
 
@@ -57,12 +59,32 @@ final class OverwriteWarning {
     private boolean isListing;
     private long listNanos = Long.MIN_VALUE;
 
-    OverwriteWarning(MemberContext context, GroupState state, LogStorage storage, Replicas replicas) {
+    OverwriteWarning(
+            MemberContext context, GroupState state, LogStorage storage, Replicas replicas, PendingOverwrites pending) {
         this.context = context;
         this.state = state;
         this.storage = storage;
         this.replicas = replicas;
+        this.pending = pending;
         this.condition = context.conditions().source(Kind.ENTRIES_OVERWRITTEN);
+        if (!pending.witnesses.isEmpty()) {
+            witnesses.putAll(pending.witnesses);
+            pending.witnesses.clear();
+            hasMissedViews = true;
+            decisionNanos = context.now() + context.settings().timing().suspicionNanos();
+            context.executors().storage().execute(() -> storage.overwritten().takeOver(pending.files));
+        }
+    }
+
+    /**
+     * Leaves a pending decision to the next incarnation. If the warning is raised already, the files may be due for
+     * review, so they are not handed over, and the next incarnation marks them.
+     */
+    void close() {
+        if (!witnesses.isEmpty() && !condition.isRaised()) {
+            pending.witnesses.putAll(witnesses);
+            context.executors().storage().execute(() -> storage.overwritten().handOver(pending.files));
+        }
     }
 
     /**
@@ -88,7 +110,9 @@ final class OverwriteWarning {
      * in the current view.
      */
     void replayed(View view) {
-        warnIfAny(restarted(view.members().stream()));
+        if (!hasMissedViews) {
+            warnIfAny(restarted(view.members().stream()));
+        }
     }
 
     void tick(long nowNanos) {
@@ -101,6 +125,12 @@ final class OverwriteWarning {
     }
 
     private void decide(long nowNanos) {
+        if (hasMissedViews && !context.isServing()) {
+            // This node's view may be older than the entries, but the announcements come from running nodes.
+            warnIfAny(restarted(replicas.accepted().map(LogAnnouncement::sender)));
+            decisionNanos = nowNanos + context.settings().timing().suspicionNanos();
+            return;
+        }
         List<Member> present = Stream.concat(
                         state.view().members().stream(), replicas.accepted().map(LogAnnouncement::sender))
                 .toList();

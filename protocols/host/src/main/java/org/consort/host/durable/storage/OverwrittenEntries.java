@@ -35,8 +35,8 @@ public final class OverwrittenEntries {
     private final Queue<Unsaved> unsaved = new ConcurrentLinkedQueue<>();
 
     /**
-     * The names of the pending files that this incarnation has saved, without their suffix. Used only on the storage
-     * executor.
+     * The names of the pending files that this incarnation has saved or taken over, without their suffix. Used only on
+     * the storage executor.
      */
     private final Queue<String> undecided = new ArrayDeque<>();
 
@@ -121,7 +121,25 @@ public final class OverwrittenEntries {
     }
 
     /**
-     * Marks the files that an earlier incarnation has left pending for review. Must be called on the storage executor.
+     * Moves the names of the files that wait for a decision to the given queue. Must be called on the storage executor.
+     */
+    public void handOver(Queue<String> files) {
+        files.addAll(undecided);
+        undecided.clear();
+    }
+
+    /**
+     * Takes the names that the previous incarnation has {@linkplain #handOver handed over}. Must be called on the
+     * storage executor.
+     */
+    public void takeOver(Queue<String> files) {
+        undecided.addAll(files);
+        files.clear();
+    }
+
+    /**
+     * Marks the files that an earlier incarnation has left pending, and has not handed over, for review. Must be called
+     * on the storage executor.
      *
      * @return true if there were any such files
      */
