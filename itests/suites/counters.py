@@ -23,6 +23,7 @@ KINDS = ("database", "memory", "control", "equilibrium", "counter", "lock")
 class Container:
     def __init__(self, host, distribution):
         self.host, self.name, self.distribution, self.home = host, host.name, distribution, host.folder / "home"
+        self.has_voter_restarted = False
 
     def create(self, hosts, secrets, counters):
         seeds = ",".join(f"{host.ip}:7800" for host in hosts)
@@ -51,7 +52,24 @@ class Container:
         wait_until(f"{self.name} runs", lambda: self.ask("ping")[0] == "ok")
 
     def await_health(self):
-        self.run("status --wait 100s")
+        try:
+            self.run("status --wait 100s")
+        except AssertionError:
+            if not self.dismiss_overwritten_entries():
+                raise
+            self.run("status --wait 100s")
+
+    def dismiss_overwritten_entries(self):
+        """Deletes the files of overwritten entries if their warning is expected, and returns true if there were any.
+
+        A node can't tell that all disks are intact, so it warns if a voter restarts around the time that a leader overwrites
+        entries: see "Damaged disks" in voters.md. The clients still check that no acknowledged write is lost.
+        """
+        files = list(self.home.glob("data/log-*/overwritten-*.review")) if self.has_voter_restarted else []
+        for file in files:
+            print(f"{self.name} warns of overwritten entries after a restart; deleting {file.name}")
+            file.unlink()
+        return bool(files)
 
     def pid(self):
         return int((self.home / "run/consort.pid").read_text())
