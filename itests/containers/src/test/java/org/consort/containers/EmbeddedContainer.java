@@ -2,6 +2,7 @@ package org.consort.containers;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -272,15 +274,47 @@ final class EmbeddedContainer implements AutoCloseable {
 
     void awaitMembers(int count) throws Exception {
         awaitState("ACTIVE");
-        Await.until(
-                count + " members",
-                () -> {
-                    Object view = ask("view");
-                    // A node may leave and rejoin after a refresh has finished, and has no group meanwhile.
-                    return !view.equals(NO_GROUP)
-                            && view.getClass().getMethod("size").invoke(view).equals(count);
-                },
-                home::log);
+        Await.until(count + " members", () -> ask("view", "size").equals(count), home::log);
+    }
+
+    /** Returns the API types of the installed models, as their bundles have currently loaded them. */
+    List<Class<?>> modelTypes() throws Exception {
+        List<Class<?>> types = new ArrayList<>();
+        for (ServiceReference<?> reference : find("org.consort.spi.model.ModelFactory", "")) {
+            Object factory = framework.getBundleContext().getService(reference);
+            if (factory != null) {
+                types.add((Class<?>) factory.getClass().getMethod("type").invoke(factory));
+            }
+        }
+        return types;
+    }
+
+    /**
+     * Waits until the given number of models is installed, and the group provides the current API type of each model.
+     * If a refresh has reloaded an API type, the node leaves and rejoins after the refresh has finished. The old group
+     * is still active at first, but it has only the old type.
+     */
+    void awaitModels(int count) throws Exception {
+        Await.until(count + " models in the group", () -> countModelsInGroup() == count, home::log);
+    }
+
+    private int countModelsInGroup() throws Exception {
+        Object group = ask();
+        if (group.equals(NO_GROUP)) {
+            return 0;
+        }
+        Method get =
+                group.getClass().getClassLoader().loadClass("org.consort.Group").getMethod("get", Class.class);
+        int count = 0;
+        for (Class<?> type : modelTypes()) {
+            try {
+                get.invoke(group, type);
+                count++;
+            } catch (InvocationTargetException e) {
+                assertInstanceOf(IllegalArgumentException.class, e.getCause());
+            }
+        }
+        return count;
     }
 
     /**

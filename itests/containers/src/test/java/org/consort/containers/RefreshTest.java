@@ -181,12 +181,16 @@ class RefreshTest extends ContainerFixture {
     private void refresh(String bundle) throws Exception {
         members.get(refreshed.size() % members.size()).shell("consort:db put stock " + bundle + " kept");
         refreshed.add(bundle);
+        int models = members.get(0).modelTypes().size();
         List<CompletableFuture<Void>> refreshes =
                 members.stream().map(member -> member.refresh(bundle)).toList();
         Await.until(
                 "the refresh of " + bundle,
                 () -> refreshes.stream().allMatch(CompletableFuture::isDone),
                 members.get(0)::log);
+        for (EmbeddedContainer member : members) {
+            member.awaitModels(models);
+        }
         awaitMembers();
         for (EmbeddedContainer member : members) {
             member.awaitOutput("consort:db get stock " + bundle, "kept");
