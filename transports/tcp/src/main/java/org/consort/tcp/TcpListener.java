@@ -13,12 +13,14 @@ import java.net.InetSocketAddress;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.consort.links.Endpoint;
 
 /** Binds the listening port of the transport, and starts a handshake for each accepted connection. */
 final class TcpListener {
 
     private static final int BACKLOG = 1024;
+    private static final long RESUME_SECONDS = 1;
     /** The maximum number of connections with an incomplete handshake. */
     private static final int PENDING_HANDSHAKE_LIMIT = 512;
 
@@ -60,6 +62,23 @@ final class TcpListener {
             throw new UncheckedIOException(new IOException(why, binding.cause()));
         }
         this.channel = binding.channel();
+        loop.scheduleWithFixedDelay(this::resumeAccepting, RESUME_SECONDS, RESUME_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /**
+     * After an error, Netty stops accepting connections, and schedules a task that resumes accepting. If the heap is
+     * full, Netty can't create that task, and the port would never accept a connection again.
+     */
+    private void resumeAccepting() {
+        try {
+            channel.config().setAutoRead(true);
+        } catch (OutOfMemoryError e) {
+            // The next run tries again. A periodic task that throws an exception would not run again.
+        }
+    }
+
+    Channel channel() {
+        return channel;
     }
 
     int port() {

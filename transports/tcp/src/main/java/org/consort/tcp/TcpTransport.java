@@ -76,6 +76,10 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
         return "consort-tcp-" + settings.links().bind().port();
     }
 
+    TcpListener listener() {
+        return listener;
+    }
+
     @Override
     public String address() {
         return address;
