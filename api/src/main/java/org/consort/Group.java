@@ -81,7 +81,9 @@ public interface Group extends Messenger {
             OTHER_GROUP,
             /**
              * The group has overwritten entries of this node's log that may have been acknowledged. The message names
-             * the files in which they are saved. The condition ends when an operator removes these files.
+             * the files in which they are saved. The condition ends when an operator removes these files. A node also
+             * reports the condition while it tries to rejoin the group, and can't tell yet whether the entries need a
+             * review.
              */
             ENTRIES_OVERWRITTEN,
             /** This node can't send its state to nodes that are joining the group. */

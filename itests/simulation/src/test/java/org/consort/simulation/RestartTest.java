@@ -242,6 +242,18 @@ class RestartTest {
     }
 
     @Test
+    void node_that_cannot_rejoin_reports_its_overwritten_entries_until_it_has_rejoined() {
+        decisionIsPending()
+                .then(new Fault.FalseEvidence("c", "a"), 1)
+                .then(new Fault.FalseEvidence("b", "a"), 15)
+                .then(new Fault.Split(Set.of("a"), 10_000), 9_000)
+                .has("a", status -> status.state() == Group.State.JOINING && status.has(Kind.ENTRIES_OVERWRITTEN))
+                .pause(5_000)
+                .has("a", Group.Status::isHealthy)
+                .run();
+    }
+
+    @Test
     void overwritten_entries_cause_a_warning_if_the_node_crashes_before_deciding_whether_they_need_review() {
         decisionIsPending()
                 .then(new Fault.Kill("a", true, Fault.DiskFate.KEPT, 10))

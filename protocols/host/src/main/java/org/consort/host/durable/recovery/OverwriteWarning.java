@@ -40,6 +40,11 @@ final class OverwriteWarning {
     private final Conditions.Source condition;
 
     /**
+     * Raised while a decision is pending and this node does not serve, because the node may never be able to decide.
+     */
+    private final Conditions.Source undecided;
+
+    /**
      * For each other voter, the ID of the process that it ran in when the overwritten entries were written. Empty
      * unless a decision on overwritten entries is pending.
      */
@@ -67,6 +72,7 @@ final class OverwriteWarning {
         this.replicas = replicas;
         this.pending = pending;
         this.condition = context.conditions().source(Kind.ENTRIES_OVERWRITTEN);
+        this.undecided = context.conditions().source(Kind.ENTRIES_OVERWRITTEN);
         if (!pending.witnesses.isEmpty()) {
             witnesses.putAll(pending.witnesses);
             pending.witnesses.clear();
@@ -119,6 +125,7 @@ final class OverwriteWarning {
         if (!witnesses.isEmpty()) {
             decide(nowNanos);
         }
+        undecided.setIfLasting(witnesses.isEmpty() || context.isServing() ? "" : undecidedMessage());
         if (nowNanos >= listNanos && !isListing && (state.isDurable() || condition.isRaised())) {
             list();
         }
@@ -126,7 +133,7 @@ final class OverwriteWarning {
 
     private void decide(long nowNanos) {
         if (hasMissedViews && !context.isServing()) {
-            // This node's view may be older than the entries, but the announcements come from running nodes.
+            // A rejoining node replays old views, so look for restarts only in the announcements of running nodes.
             warnIfAny(restarted(replicas.accepted().map(LogAnnouncement::sender)));
             decisionNanos = nowNanos + context.settings().timing().suspicionNanos();
             return;
@@ -228,6 +235,14 @@ final class OverwriteWarning {
         isListing = false;
         isMarkDue |= hadToMark;
         listNanos = context.now() + LIST_NANOS;
+    }
+
+    private String undecidedMessage() {
+        return "the group has overwritten entries of this node's log. Until this node is back in the group, it can't"
+                + " tell whether they may have been acknowledged. They are saved in "
+                + storage.disk().where()
+                + ", as overwritten-*.pending. Copy these files before you delete the log; see 'Damaged disks' in"
+                + " docs/operations/voters.md";
     }
 
     private String message(String files) {

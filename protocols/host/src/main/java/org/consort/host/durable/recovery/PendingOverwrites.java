@@ -13,7 +13,10 @@ import org.consort.VoterId;
  */
 public final class PendingOverwrites {
 
-    /** For each other voter, the ID of its process when the entries were written. Used on the group's thread. */
+    /**
+     * For each other voter, the ID of its process when the overwritten entries were written. Used on the group's
+     * thread.
+     */
     final Map<VoterId, String> witnesses = new HashMap<>();
 
     /** The names of the files that wait for the decision. Used on the storage executor. */
