@@ -3,6 +3,7 @@ in both groups and check the values that they read.
 """
 import base64
 import collections
+import concurrent.futures
 import contextlib
 import http.client
 import os
@@ -52,15 +53,14 @@ class Container:
         wait_until(f"{self.name} runs", lambda: self.ask("ping")[0] == "ok")
 
     def await_health(self):
-        try:
-            self.run("status --wait 100s")
-        except AssertionError:
-            if not self.dismiss_overwritten_entries():
-                raise
-            self.run("status --wait 100s")
+        with concurrent.futures.ThreadPoolExecutor(1) as thread:
+            status = thread.submit(self.run, "status --wait 100s")
+            while not concurrent.futures.wait([status], timeout=0.2).done:
+                self.dismiss_overwritten_entries()
+            status.result()
 
     def dismiss_overwritten_entries(self):
-        """Deletes the files of overwritten entries if their warning is expected, and returns true if there were any.
+        """Deletes the files of overwritten entries if their warning is expected.
 
         A node can't tell that all disks are intact, so it warns if a voter restarts around the time that a leader overwrites
         entries: see "Damaged disks" in voters.md. The clients still check that no acknowledged write is lost.
@@ -69,7 +69,6 @@ class Container:
         for file in files:
             print(f"{self.name} warns of overwritten entries after a restart; deleting {file.name}")
             file.unlink()
-        return bool(files)
 
     def pid(self):
         return int((self.home / "run/consort.pid").read_text())

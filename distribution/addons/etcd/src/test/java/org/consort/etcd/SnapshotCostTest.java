@@ -19,8 +19,12 @@ class SnapshotCostTest {
         Group group = consort.group("a");
         Database database = group.get(Database.class);
         database.create("t").join();
+        long initial = group.statistics().number("storage.generation");
         database.put("t", Key.of("cold"), new byte[1_000_000]).join();
         long before = group.statistics().number("storage.generation");
+        // The row arrives in blocks of at least 16 KiB. The log may grow as large as the last snapshot, so the
+        // snapshots nearly double in size. A snapshot after every block would mean about 60 snapshots.
+        assertTrue(before - initial <= 9, before - initial + " snapshots while the large row was written");
         for (int i = 0; i < 150; i++) {
             database.put("t", Key.of("hot"), new byte[5_000]).join();
         }
