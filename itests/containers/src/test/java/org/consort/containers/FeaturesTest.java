@@ -112,7 +112,7 @@ class FeaturesTest {
     }
 
     @Test
-    void model_inside_a_feature_is_refused_and_its_name_is_logged() throws Exception {
+    void feature_that_contains_a_model_is_installed_but_the_model_is_ignored_and_logged() throws Exception {
         TestFeature carrier = next("carrier").providingModel();
 
         oldest.deploy("install", carrier, "").result().expect(0);

@@ -169,7 +169,8 @@ class FirstLogTest {
 
     @ParameterizedTest
     @ValueSource(longs = {5, 50, 200})
-    void voter_keeps_its_vote_if_the_deletion_of_its_previous_log_is_delayed(long diskMillis) {
+    void voter_can_still_vote_after_a_crash_if_storage_became_durable_again_before_its_old_log_was_deleted(
+            long diskMillis) {
         bootstrap(a, b);
         ask(a, group -> group.admin().changeStack(DURABLE)).orThrow();
         pass(1_000);

@@ -12,7 +12,7 @@ class QuorumSeedsTest {
     }
 
     @FixedSeeds(100)
-    void complete_nodes_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
+    void simulated_groups_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.WORLD::pass);
     }
 
@@ -132,7 +132,7 @@ class QuorumSeedsTest {
 
     @Test
     @Tag("full")
-    void complete_nodes_violate_no_property_under_random_faults_with_fresh_seeds() {
+    void simulated_groups_violate_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("quorum WORLD", 4).forEach(QuorumRuns.WORLD::pass);
     }
 

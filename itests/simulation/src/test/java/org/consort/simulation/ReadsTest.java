@@ -53,12 +53,12 @@ class ReadsTest {
     }
 
     @FixedSeeds(100)
-    void complete_nodes_on_the_ring_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
+    void simulated_groups_on_the_ring_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.READERS::pass);
     }
 
     @FixedSeeds(100)
-    void complete_nodes_that_change_their_protocol_violate_no_property_under_random_faults_with_fixed_seeds(
+    void simulated_groups_that_change_their_protocol_violate_no_property_under_random_faults_with_fixed_seeds(
             Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.READERS::pass);
     }

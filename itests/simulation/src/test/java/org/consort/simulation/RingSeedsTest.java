@@ -14,7 +14,7 @@ class RingSeedsTest {
     }
 
     @FixedSeeds(300)
-    void complete_nodes_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
+    void simulated_groups_violate_no_property_under_random_faults_with_fixed_seeds(Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.WORLD::pass);
     }
 
@@ -43,7 +43,7 @@ class RingSeedsTest {
                 1841114789240233L,
                 1841118905841055L
             })
-    void complete_nodes_violate_no_property_with_seeds_that_failed_in_the_past(long seed) {
+    void simulated_groups_violate_no_property_with_seeds_that_failed_in_the_past(long seed) {
         RingRuns.WORLD.pass(seed);
     }
 
@@ -73,7 +73,7 @@ class RingSeedsTest {
     }
 
     @FixedSeeds(100)
-    void complete_nodes_that_compare_their_states_violate_no_property_under_random_faults_with_fixed_seeds(
+    void simulated_groups_that_compare_their_states_violate_no_property_under_random_faults_with_fixed_seeds(
             Seeds.Chunk seeds) {
         seeds.forEach(RingRuns.CONSISTENCY::pass);
     }
@@ -130,7 +130,7 @@ class RingSeedsTest {
 
     @Test
     @Tag("full")
-    void complete_nodes_violate_no_property_under_random_faults_with_fresh_seeds() {
+    void simulated_groups_violate_no_property_under_random_faults_with_fresh_seeds() {
         Seeds.fresh("WORLD", 50).forEach(RingRuns.WORLD::pass);
     }
 }

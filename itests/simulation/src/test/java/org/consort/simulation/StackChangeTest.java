@@ -150,12 +150,12 @@ class StackChangeTest {
     }
 
     @Test
-    void complete_nodes_violate_no_property_under_random_faults_and_stack_changes() {
+    void simulated_groups_violate_no_property_under_random_faults_and_stack_changes() {
         Seeds.fixed(100).forEach(RingRuns.STACKS::pass);
     }
 
     @Test
-    void complete_nodes_violate_no_property_under_random_faults_and_transport_migrations() {
+    void simulated_groups_violate_no_property_under_random_faults_and_transport_migrations() {
         Seeds.fixed(100).forEach(RingRuns.TRANSPORTS::pass);
     }
 

@@ -83,7 +83,7 @@ class ContactTest {
     }
 
     @Test
-    void report_that_a_member_died_while_in_contact_is_ignored_until_its_crash_is_known() {
+    void report_that_a_member_never_helped_to_exclude_this_member_counts_only_if_its_crash_is_already_known() {
         View view = QuorumTest.view(View.Policy.MAJORITY, 3);
         MemberId b = view.members().get(1).id();
         MemberStatus status = new MemberStatus();
