@@ -8,10 +8,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Tag;
@@ -34,9 +38,12 @@ class EventRecorderTest {
             EventRecorder.record(c);
             c.admin().changeStack(ProtocolStack.of("quorum")).get();
             c.submit(ByteBuffer.allocate(1)).get();
+            CountDownLatch suspicion = nextSuspicion(c);
             cluster.cut("c");
             cluster.awaitState("c", Group.State.BLOCKED);
             cluster.awaitView("a", "b");
+            // Each member has its own failure detector, so the others may exclude c before c suspects them.
+            assertTrue(suspicion.await(30, TimeUnit.SECONDS), "c has not suspected another member");
             cluster.heal();
             cluster.awaitView("a", "b", "c");
             // Wait for one more message. Its future completes on the callback thread, after the listeners have received
@@ -51,6 +58,20 @@ class EventRecorderTest {
         assertTrue(first(events, "StackChanged").getDuration("pause").compareTo(Duration.ZERO) > 0);
         assertTrue(first(events, "Suspicion").getBoolean("suspected"));
         assertTrue(first(events, "GroupBlocked").getDuration().compareTo(Duration.ZERO) > 0);
+    }
+
+    /** Returns a latch that opens when the group's local member next suspects another member. */
+    private static CountDownLatch nextSuspicion(Group group) {
+        CountDownLatch suspicion = new CountDownLatch(1);
+        group.listen(new GroupListener() {
+            @Override
+            public void onSuspicion(MemberId member, boolean suspected, String why) {
+                if (suspected) {
+                    suspicion.countDown();
+                }
+            }
+        });
+        return suspicion;
     }
 
     private static RecordedEvent first(List<RecordedEvent> events, String name) {
