@@ -161,7 +161,7 @@ class RemainingCopiesTest {
         }
 
         @Test
-        void node_that_only_other_nodes_remember_may_hold_state_until_it_also_asks_to_join() {
+        void node_known_only_from_other_join_requests_is_assumed_to_have_state_until_it_asks_to_join() {
             confirm("b", List.of("a", "c", "d"));
             confirm("c", ALL);
             assertEquals(false, copies.noOtherNodeHasState());

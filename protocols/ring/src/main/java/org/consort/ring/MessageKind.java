@@ -36,7 +36,10 @@ final class MessageKind {
     static final int FILL = 13;
     /** To a member that is in a later ring: asks for the decision that ended the sender's ring. */
     static final int QUERY = 14;
-    /** To a member that is more than one view behind: notifies the receiver that it has been excluded. */
+    /**
+     * To an excluded member that is more than one view behind, or to a leaving member when all members are leaving:
+     * notifies the receiver that it is no longer in the group.
+     */
     static final int OUTDATED = 15;
     /** To all members, for a linearizable read: asks whether the receiver has stopped ordering in this view. */
     static final int READ = 16;

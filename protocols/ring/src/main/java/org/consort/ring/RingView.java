@@ -113,7 +113,10 @@ final class RingView {
         return acceptor.settled();
     }
 
-    /** Returns true if another member has reported that the group is more than one view ahead of this member. */
+    /**
+     * Returns true if another member has reported that this member is no longer in the group, because a later view
+     * excludes it or because all members are leaving.
+     */
     boolean isOutdated() {
         return outdated;
     }

@@ -57,7 +57,10 @@ final class EventStreams {
         return route.path().equals(PATH) && request.getMethod().equals("GET");
     }
 
-    /** Writes events until the client disconnects or the server stops. Runs on the request's thread. */
+    /**
+     * Writes events until the client disconnects, the group is removed, or the server stops. Runs on the request's
+     * thread.
+     */
     void serve(ApiRequest apiRequest, HttpServletRequest request, HttpServletResponse response)
             throws InterruptedException {
         Group group = apiRequest.group();

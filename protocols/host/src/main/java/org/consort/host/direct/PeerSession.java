@@ -240,7 +240,8 @@ final class PeerSession implements ReceivedMessage.Answers {
         replyBytes += RecordType.HEADER_BYTES + payload.remaining();
         if (replyBytes >= RecordType.WINDOW_BYTES) {
             replyBytes = 0;
-            // The last few bytes are not awaited, because the peer does not acknowledge a short tail immediately.
+            // Stop delivering the peer's records until the peer has acknowledged these replies. Don't wait for the last
+            // few bytes, because the peer does not acknowledge a short tail immediately.
             pausedUntilAcknowledged = end - ReliableLink.ACKNOWLEDGED_BYTES;
         }
         return true;

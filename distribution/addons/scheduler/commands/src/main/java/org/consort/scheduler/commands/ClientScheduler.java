@@ -15,7 +15,7 @@ import org.consort.scheduler.Scheduler;
 
 /**
  * Wraps the scheduler with the permission checks for one client, and throws a {@link Problem} if the client lacks
- * permission. Request handlers have no other access to the scheduler.
+ * permission. Request handlers must access the scheduler only through this wrapper.
  */
 final class ClientScheduler implements Scheduler {
 
