@@ -4,10 +4,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consort.internal.NameSuggestions;
+import org.consort.internal.Quantities;
 
 /**
  * The named settings of a module. Values are strings, and are checked for type and range when they are read. The error
@@ -32,6 +35,22 @@ public final class Settings {
             "config.",
             "configuration.",
             "webconsole.");
+
+    /** The units that the last part of a name can stand for. */
+    private static final Map<String, Unit> UNITS = Map.of(
+            "ms", new Unit(Quantities.MILLIS, 1),
+            "bytes", new Unit(Quantities.BYTES, 1),
+            "mb", new Unit(Quantities.BYTES, 1 << 20));
+
+    /** The unit of a setting, which is {@code size} milliseconds or bytes. */
+    private record Unit(Quantities quantities, long size) {
+        Optional<Long> convert(String text) {
+            return quantities.parse(text).stream()
+                    .filter(amount -> amount % size == 0)
+                    .mapToObj(amount -> amount / size)
+                    .findFirst();
+        }
+    }
 
     private final String owner;
     private final Map<String, String> values;
@@ -100,7 +119,9 @@ public final class Settings {
     }
 
     /**
-     * Returns an integer setting within a range, or the default if it is not set.
+     * Returns an integer setting within a range, or the default if it is not set. If the name ends in {@code .ms}, the
+     * value may also be a duration such as {@code 30s}. If it ends in {@code .bytes} or {@code .mb}, the value may also
+     * be a size such as {@code 64MiB}. The result is in the unit of the name.
      *
      * @throws IllegalArgumentException if it is not a number, or out of range
      */
@@ -109,25 +130,30 @@ public final class Settings {
         if (value == null) {
             return byDefault;
         }
+        Optional<Unit> unit = Optional.ofNullable(UNITS.get(name.substring(name.lastIndexOf('.') + 1)));
+        String wanted = "a whole number from " + least + " to " + most
+                + unit.map(known -> ", or in that range " + known.quantities().form())
+                        .orElse("");
         try {
-            long number = Long.parseLong(value.trim());
+            long number = unit.flatMap(known -> known.convert(value.strip()))
+                    .orElseGet(() -> Long.parseLong(value.strip()));
             if (number >= least && number <= most) {
                 return number;
             }
-        } catch (NumberFormatException e) {
-            throw refuse(name, value, "a whole number from " + least + " to " + most);
+        } catch (NumberFormatException | ArithmeticException e) {
+            throw refuse(name, value, wanted);
         }
-        throw refuse(name, value, "a whole number from " + least + " to " + most);
+        throw refuse(name, value, wanted);
     }
 
     /**
-     * Returns a setting that is {@code true} or {@code false}, or the default if it is not set.
+     * Returns a setting that is {@code true} or {@code false} in any letter case, or the default if it is not set.
      *
      * @throws IllegalArgumentException if it is neither
      */
     public boolean flag(String name, boolean byDefault) {
         String value = values.getOrDefault(name, String.valueOf(byDefault));
-        return switch (value.trim()) {
+        return switch (value.strip().toLowerCase(Locale.ROOT)) {
             case "true" -> true;
             case "false" -> false;
             default -> throw refuse(name, value, "true or false");
@@ -135,8 +161,8 @@ public final class Settings {
     }
 
     /**
-     * Returns an enum setting, or the default if it is not set. Constants are written in lower case with dashes, for
-     * example {@code last-survivor}.
+     * Returns an enum setting, or the default if it is not set. Constants are written with dashes, in any letter case,
+     * for example {@code last-survivor}.
      *
      * @throws IllegalArgumentException if there is no such constant
      */
@@ -147,8 +173,8 @@ public final class Settings {
         }
         List<String> words = new ArrayList<>();
         for (E constant : byDefault.getDeclaringClass().getEnumConstants()) {
-            String word = constant.name().toLowerCase(java.util.Locale.ROOT).replace('_', '-');
-            if (word.equals(value.trim())) {
+            String word = constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+            if (word.equalsIgnoreCase(value.strip())) {
                 return constant;
             }
             words.add(word);
@@ -163,14 +189,14 @@ public final class Settings {
 
     private static String nearest(String name, List<String> known) {
         return known.stream()
-                .min(Comparator.comparingInt(candidate -> NameSuggestions.distance(name, candidate)))
+                .min(Comparator.comparingInt(candidate -> NameSuggestions.distance(name.toLowerCase(Locale.ROOT), candidate)))
                 .orElse("none");
     }
 
     /** The items of a comma-separated list, without the spaces around them. Empty items are skipped. */
     public static List<String> items(String list) {
         return Stream.of(list.split(","))
-                .map(String::trim)
+                .map(String::strip)
                 .filter(item -> !item.isEmpty())
                 .toList();
     }

@@ -12,6 +12,7 @@ import org.consort.View;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
@@ -74,13 +75,51 @@ class SettingsTest {
     }
 
     @Test
-    void enum_setting_accepts_only_lower_case_names_with_dashes_and_uses_the_default_if_missing() {
+    void enum_setting_accepts_only_names_with_dashes_and_uses_the_default_if_missing() {
         assertEquals(View.Policy.LAST_SURVIVOR, settings("p", "last-survivor").choice("p", View.Policy.MAJORITY));
         assertEquals(View.Policy.MAJORITY, settings("other", "x").choice("p", View.Policy.MAJORITY));
         assertRefused(
-                () -> settings("p", "MAJORITY").choice("p", View.Policy.MAJORITY),
-                "'MAJORITY'",
+                () -> settings("p", "most").choice("p", View.Policy.MAJORITY),
+                "'most'",
                 "majority, last-survivor, static");
+    }
+
+    @Test
+    void letter_case_does_not_matter_in_flags_and_enum_settings() {
+        assertTrue(settings("f", "TRUE").flag("f", false));
+        assertEquals(View.Policy.LAST_SURVIVOR, settings("p", "Last-Survivor").choice("p", View.Policy.MAJORITY));
+    }
+
+    @Test
+    void a_name_in_upper_case_is_rejected_with_its_lower_case_form() {
+        assertRefused(() -> settings("HEARTBEAT.MS", "1").allow(KNOWN), "closest match: 'heartbeat.ms'");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.ms, 1500, 1500",
+        "a.ms, 1.5s, 1500",
+        "a.ms, 2 M, 120000",
+        "a.bytes, 64KiB, 65536",
+        "bytes, 1 mib, 1048576",
+        "a.mb, 2GiB, 2048"
+    })
+    void durations_and_sizes_are_converted_to_the_unit_of_the_name(String name, String value, long expected) {
+        assertEquals(expected, settings(name, value).number(name, 0, 0, 1 << 20));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a.ms, 1KiB, 30s",
+        "a.ms, 0.5ms, 30s",
+        "a.ms, 1d, 1048576",
+        "a.bytes, 1MB, 512MiB",
+        "a.bytes, 99999999999TiB, 512MiB",
+        "a.mb, 1KiB, 512MiB",
+        "items, 1s, whole number"
+    })
+    void a_quantity_of_another_kind_or_out_of_range_is_rejected(String name, String value, String advice) {
+        assertRefused(() -> settings(name, value).number(name, 0, 0, 1 << 20), "'" + value + "'", advice);
     }
 
     @Test

@@ -2,9 +2,7 @@ package org.consort.host;
 
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +16,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.GroupSettings;
-import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.ProtocolStack;
 import org.consort.VersionLevel;
-import org.consort.View;
 import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.runtime.Callbacks;
@@ -46,7 +42,6 @@ import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.host.kernel.modules.StaticModuleRegistry;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
-import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -110,7 +105,10 @@ public final class ConsortNode implements Node {
 
     @Override
     public Group join(GroupSettings group, ModelFactory... own) {
-        return join(group, () -> request(group, Optional.of(protocol(group, modules)), own));
+        return join(group, () -> {
+            GroupValidation.requireProtocol(group, modules);
+            return request(group, own);
+        });
     }
 
     /**
@@ -119,7 +117,7 @@ public final class ConsortNode implements Node {
      * modules must be {@linkplain ModuleRegistry#isDynamic dynamic}.
      */
     public Group joinWithAnyProtocol(GroupSettings group) {
-        return join(group, () -> request(group, modules.protocol(group.protocol())));
+        return join(group, () -> request(group));
     }
 
     private Group join(GroupSettings group, Supplier<Request> checked) {
@@ -157,9 +155,9 @@ public final class ConsortNode implements Node {
      *     model of the group
      */
     public void validate(GroupSettings next, Group group) {
-        Request request = request(next, Optional.of(protocol(next, modules)));
-        Settings all = new Settings("group " + next.name(), next.settings());
-        request.models().forEach(model -> model.create(all.under(model.name()), group));
+        GroupValidation.requireProtocol(next, modules);
+        Request request = request(next);
+        new GroupValidation(request.checked(), request.models()).checkModels(next, group);
         for (VersionLevel used : group.status().versions()) {
             if (used.level() != VersionLevel.NONE
                     && !used.module().equals(ModuleVersion.HOST.name())
@@ -170,13 +168,11 @@ public final class ConsortNode implements Node {
         }
     }
 
-    private Request request(GroupSettings group, Optional<ProtocolFactory> protocol, ModelFactory... own) {
-        List<ModelFactory> models = models(group, own);
-        HostSettings checked = HostSettings.of(group, prefixes(group, own));
-        protocol.ifPresent(factory -> {
-            checkProtocol(group, checked, factory);
-            StackValidator.checkStorage(factory, protocolSettings(group), environment);
-        });
+    private Request request(GroupSettings group, ModelFactory... own) {
+        GroupValidation valid = GroupValidation.of(group, modules, List.of(own));
+        HostSettings checked = valid.host();
+        modules.protocol(group.protocol())
+                .ifPresent(factory -> StackValidator.checkStorage(factory, protocolSettings(group), environment));
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
@@ -185,37 +181,11 @@ public final class ConsortNode implements Node {
         security.refusal(group.transport(), transport).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + why);
         });
-        return new Request(group, checked, models, List.of(own), new Protection(counters, security));
-    }
-
-    /**
-     * Returns the factory of the configured protocol. A missing protocol is reported here, because its settings would
-     * otherwise be misreported as unknown settings.
-     *
-     * @throws IllegalArgumentException if the protocol is not installed
-     */
-    static ProtocolFactory protocol(GroupSettings asked, ModuleRegistry modules) {
-        return modules.protocol(asked.protocol())
-                .orElseThrow(() -> new IllegalArgumentException("group " + asked.name() + ": there is no protocol '"
-                        + asked.protocol() + "'; the installed protocols are " + modules.protocolTypes()
-                        + ". If the name is correct, its module is missing"));
-    }
-
-    /**
-     * Checks that this node could bootstrap the group with the given protocol settings. A typing error is thus found
-     * now, and not only when all other nodes are down and this node has to bootstrap the group.
-     *
-     * @throws IllegalArgumentException if the protocol rejects its settings
-     */
-    static void checkProtocol(GroupSettings asked, HostSettings checked, ProtocolFactory factory) {
-        Member bootstrapNode = new Member(0, new MemberId("first", 1), Map.of(), Map.of());
-        factory.validate(
-                protocolSettings(asked),
-                new View(1, 1, 1, checked.policy(), checked.staticMembers(), 1, List.of(bootstrapNode)));
+        return new Request(group, checked, valid.models(), List.of(own), new Protection(counters, security));
     }
 
     private static Settings protocolSettings(GroupSettings asked) {
-        return new Settings("group " + asked.name(), asked.settings()).under(asked.protocol());
+        return GroupValidation.settingsOf(asked, asked.protocol());
     }
 
     /** A request to join a group, with the group's checked settings and its models. */
@@ -270,33 +240,6 @@ public final class ConsortNode implements Node {
         Map<String, String> all = new TreeMap<>(settings.properties());
         all.put(NodeMemory.HEAP_PROPERTY, String.valueOf(environment.heapBytes()));
         return all;
-    }
-
-    private List<ModelFactory> models(GroupSettings group, ModelFactory... own) {
-        Map<String, ModelFactory> all = new TreeMap<>();
-        modules.abstractions().forEach(factory -> all.putIfAbsent(factory.name(), factory));
-        HostSettings asked = HostSettings.of(group, prefixes(group, own));
-        if (!asked.abstractions().isEmpty()) {
-            for (String name : asked.abstractions()) {
-                if (!all.containsKey(name)) {
-                    throw new IllegalArgumentException("group " + group.name() + ": there is no model '" + name
-                            + "'; the installed models are " + all.keySet());
-                }
-            }
-            all.keySet().retainAll(asked.abstractions());
-        }
-        Arrays.stream(own).forEach(factory -> all.put(factory.name(), factory));
-        List<ModelFactory> sorted = new ArrayList<>(all.values());
-        sorted.sort(Comparator.comparing(ModelFactory::name));
-        return sorted;
-    }
-
-    private List<String> prefixes(GroupSettings group, ModelFactory... own) {
-        List<String> prefixes = new ArrayList<>(modules.protocolTypes());
-        modules.abstractions().forEach(factory -> prefixes.add(factory.name()));
-        prefixes.add(group.protocol());
-        Arrays.stream(own).forEach(factory -> prefixes.add(factory.name()));
-        return prefixes;
     }
 
     private void left(HostedGroup group) {

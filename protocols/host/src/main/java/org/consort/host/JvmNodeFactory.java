@@ -12,7 +12,6 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.base.runtime.JvmEnvironment;
 import org.consort.host.base.runtime.PrivateDirectory;
-import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.modules.HostModules;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.host.kernel.modules.StaticModuleRegistry;
@@ -51,10 +50,7 @@ public final class JvmNodeFactory implements NodeFactory {
         ModuleRegistry modules = new StaticModuleRegistry(
                 new NodeSettings("check", Map.of(), Map.of()),
                 new HostModules(List.of(), load(ProtocolFactory.class), load(ModelFactory.class)));
-        ProtocolFactory protocol = ConsortNode.protocol(group, modules);
-        List<String> prefixes = new ArrayList<>(modules.protocolTypes());
-        modules.abstractions().forEach(model -> prefixes.add(model.name()));
-        ConsortNode.checkProtocol(group, HostSettings.of(group, prefixes), protocol);
+        GroupValidation.checkAll(group, modules);
     }
 
     /**

@@ -91,15 +91,20 @@ public final class GroupConfiguration {
     }
 
     /**
-     * Returns a copy of the configuration with another stack. Each seed remains an address on the transport that it was
-     * written for.
+     * Returns a copy of the configuration with another stack, and without the settings of its former protocol. Each
+     * seed remains an address on the transport that it was written for.
      */
     static Map<String, String> withStack(Map<String, String> given, ProtocolStack stack) {
         Map<String, String> all = new TreeMap<>(given);
-        all.keySet().removeIf(key -> key.startsWith(stack.protocol() + "."));
+        all.keySet().removeIf(key -> key.startsWith(stack.protocol() + ".") || isProtocolKey(given, key));
         stack.settings().forEach((key, value) -> all.put(stack.protocol() + "." + key, value));
         all.putAll(Map.of("protocol", stack.protocol(), "transport", stack.transport()));
         return withSeeds(all, namedSeeds(given));
+    }
+
+    /** Returns true if the key is a setting of the protocol that the configuration names. */
+    static boolean isProtocolKey(Map<String, String> given, String key) {
+        return key.startsWith(value(given, "protocol") + ".");
     }
 
     /** Returns a copy of the configuration with another transport. Seeds are treated as in {@link #withStack}. */
@@ -129,7 +134,7 @@ public final class GroupConfiguration {
      * configuration, if any. A missing line must not lift the restriction, because the file may be half written.
      */
     static Optional<String> droppedRestriction(Map<String, String> running, Map<String, String> next) {
-        boolean hasLevel = !List.of("", "none").contains(value(running, "security"));
+        boolean hasLevel = !value(running, "security").matches("(?i)(none)?");
         return hasLevel && value(next, "security").isEmpty()
                 ? Optional.of("security")
                 : Stream.of("security.members", "security.operators")
@@ -170,7 +175,7 @@ public final class GroupConfiguration {
         Map<String, String> local = new TreeMap<>(read(given).settings());
         local.keySet().removeIf(key -> protocols.contains(key.replaceFirst("\\..*", "")));
         // Ignore the default policy, because configuration forms write it even if the user did not choose it.
-        local.remove("policy", "majority");
+        local.computeIfPresent("policy", (key, policy) -> policy.equalsIgnoreCase("majority") ? null : policy);
         return local;
     }
 }

@@ -45,7 +45,7 @@ final class GroupServices {
 
     GroupServices(Group group, GroupSettings settings, BundleContext bundles, NodeComponent node) {
         this.group = group;
-        this.mayBeExposed = "true".equals(settings.settings().get("security.unprotected"));
+        this.mayBeExposed = "true".equalsIgnoreCase(settings.settings().get("security.unprotected"));
         this.bundles = bundles;
         this.clients = node.clients();
         this.publisher = node.publisher;

@@ -70,6 +70,10 @@ record StackRecord(Map<String, String> configured, Map<String, String> current) 
                             .filter(key -> key.startsWith(protocol + ".") && !(isSelected && next.containsKey(key))));
         }
         keys.filter(key -> !isEdited(next, key, isMember)).forEach(key -> merged.put(key, value(current, key)));
+        if (!value(merged, "protocol").equals(value(next, "protocol"))) {
+            // The group has left the configured protocol, so that protocol's settings are out of date, not wrong.
+            merged.keySet().removeIf(key -> GroupConfiguration.isProtocolKey(next, key));
+        }
 
         List<String> seeds = new ArrayList<>(namedSeeds(next));
         if (isMember || value(merged, "transport").equals(value(current, "transport"))) {

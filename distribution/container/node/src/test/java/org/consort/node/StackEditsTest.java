@@ -76,6 +76,35 @@ class StackEditsTest {
     }
 
     @Test
+    void settings_of_a_protocol_that_the_group_has_left_are_dropped() {
+        Map<String, String> file = file("ring.window.bytes=4096");
+        edits = new StackEdits(new StackRecord(file, file), data, () -> {});
+        runs = MOVED;
+        edits.follow(group);
+
+        Map<String, String> expected = Map.of("quorum.storage", "durable");
+        assertEquals(expected, GroupConfiguration.read(edits.merge(file)).settings());
+        assertEquals(
+                expected,
+                GroupConfiguration.read(GroupConfiguration.atStart(file, data)).settings());
+        assertEquals(
+                expected,
+                GroupConfiguration.read(GroupConfiguration.withStack(file, MOVED))
+                        .settings());
+    }
+
+    @Test
+    void an_edit_of_the_protocol_alone_keeps_the_old_protocols_settings_for_the_host_to_refuse() {
+        runs = MOVED;
+        reconcile("protocol=quorum", "quorum.storage=durable");
+
+        Map<String, String> merged = edits.merge(file("protocol=ring", "quorum.storage=durable"));
+
+        assertEquals("ring", merged.get("protocol"));
+        assertEquals("durable", merged.get("quorum.storage"));
+    }
+
+    @Test
     void an_edit_is_postponed_if_the_groups_stack_has_just_changed() {
         edits.follow(group);
         runs = MOVED;

@@ -1,6 +1,5 @@
 package org.consort.commands;
 
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +18,7 @@ import org.apache.commons.cli.Options;
 import org.apache.commons.cli.ParseException;
 import org.apache.commons.cli.UnrecognizedOptionException;
 import org.consort.internal.NameSuggestions;
+import org.consort.internal.Quantities;
 
 /**
  * A parsed command line. Words after {@code --} are never treated as options. Invalid input causes an
@@ -27,11 +27,6 @@ import org.consort.internal.NameSuggestions;
 public final class CommandLine {
 
     private static final Pattern OPTION = Pattern.compile("(--[a-z-]+)(?: ([^]\\[ ]+)])?");
-    private static final Pattern QUANTITY = Pattern.compile("(\\d+(?:\\.\\d+)?)([A-Za-z]+)");
-    private static final Map<String, Long> MILLIS =
-            Map.of("ms", 1L, "s", 1000L, "m", 60_000L, "h", 3_600_000L, "d", 86_400_000L);
-    private static final Map<String, Long> BYTES =
-            Map.of("B", 1L, "KiB", 1L << 10, "MiB", 1L << 20, "GiB", 1L << 30, "TiB", 1L << 40);
 
     /**
      * Replaces a leading dash, so that Commons CLI does not parse {@code -1} or {@code -l} as a short option. No
@@ -150,7 +145,7 @@ public final class CommandLine {
     }
 
     static long millis(String name, String text) {
-        long millis = quantity(name, text, MILLIS, "a duration with a unit, such as 500ms, 30s, 10m, 2h or 1d");
+        long millis = quantity(name, text, Quantities.MILLIS);
         if (millis > TimeUnit.DAYS.toMillis(36_500)) {
             throw new IllegalArgumentException(name + " must be at most 36500d, not '" + text + "'");
         }
@@ -158,19 +153,14 @@ public final class CommandLine {
     }
 
     static long bytes(String name, String text) {
-        return quantity(name, text, BYTES, "a size with a unit, such as 100B, 64KiB, 512MiB or 2GiB");
+        return quantity(name, text, Quantities.BYTES);
     }
 
-    private static long quantity(String name, String text, Map<String, Long> units, String form) {
-        Matcher parts = QUANTITY.matcher(text);
-        Long unit = parts.matches() ? units.get(parts.group(2)) : null;
-        if (unit == null) {
-            throw new IllegalArgumentException(name + " must be " + form + ", not '" + text + "'");
-        }
+    private static long quantity(String name, String text, Quantities kind) {
         try {
-            return new BigDecimal(parts.group(1))
-                    .multiply(BigDecimal.valueOf(unit))
-                    .longValueExact();
+            return kind.parse(text)
+                    .orElseThrow(() ->
+                            new IllegalArgumentException(name + " must be " + kind.form() + ", not '" + text + "'"));
         } catch (ArithmeticException e) {
             throw new IllegalArgumentException(name + " is too large or too precise: '" + text + "'", e);
         }

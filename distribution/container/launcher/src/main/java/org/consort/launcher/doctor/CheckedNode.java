@@ -51,7 +51,7 @@ record CheckedNode(
 
         /** Whether members have to authenticate. */
         boolean isProtected() {
-            return !settings.getOrDefault("security", "none").equals("none");
+            return !settings.getOrDefault("security", "none").equalsIgnoreCase("none");
         }
 
         String transport() {

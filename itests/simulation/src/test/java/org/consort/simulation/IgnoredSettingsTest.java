@@ -1,0 +1,45 @@
+package org.consort.simulation;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import org.consort.GroupSettings;
+import org.consort.host.JvmNodeFactory;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a group's setting is refused if no module would read it. */
+class IgnoredSettingsTest {
+
+    private static final GroupSettings GROUP = GroupSettings.named("orders");
+
+    @ParameterizedTest
+    @CsvSource({"ring, quorum.storage, quorum", "ring, quorum.storge, quorum", "quorum, ring.resilience, ring"})
+    void a_node_refuses_a_setting_of_another_protocol(String protocol, String key, String owner) {
+        try (ScriptedCluster cluster = new ScriptedCluster(protocol)) {
+            cluster.settings = cluster.settings.with(key, "1");
+
+            assertRefused(
+                    () -> cluster.start("a"),
+                    "'" + key + "' has no effect, because the protocol is " + protocol + ". Set protocol = " + owner);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            quorum.storage      | durable | 'quorum.storage' has no effect
+            memory.limit.bytes  | 1MiB    | 'abstractions' does not list 'memory'
+            database.limt.bytes | 1MiB    | closest match: 'limit.bytes'
+            abstractions        | databse | there is no model 'databse'
+            """)
+    void the_doctors_check_refuses_what_a_node_refuses(String key, String value, String reason) {
+        assertRefused(() -> JvmNodeFactory.check(GROUP.with("abstractions", "database").with(key, value)), reason);
+    }
+
+    private static void assertRefused(Executable call, String reason) {
+        String message = String.valueOf(
+                assertThrows(IllegalArgumentException.class, call).getMessage());
+        assertTrue(message.contains(reason), message);
+    }
+}
