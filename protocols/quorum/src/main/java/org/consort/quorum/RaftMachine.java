@@ -276,12 +276,14 @@ final class RaftMachine {
             updateRole(nowNanos);
         }
         pendingBlocks.deliverBestEffort(delivery);
+        View before = delivery.view();
         boolean more = true;
         while (more && !context.host().isOut()) {
             more = lead(nowNanos) | delivery.advance();
         }
         if (!context.host().isOut()) {
             updateRole(nowNanos);
+            notifyRemoved(before, nowNanos);
             leaveIfAlone();
             retryReads(nowNanos);
             stall.update(follower.leaderIsStuck(), obstacle(), nowNanos);
@@ -459,11 +461,51 @@ final class RaftMachine {
         return now == null ? "" : now.obstacle();
     }
 
+    /**
+     * Makes a leader tell the members that it has just removed. This can't wait until the end of the burst, or until
+     * they ask, because the remaining members may have left by then. {@code GONE} follows the commit position, so it
+     * only affects a member that could not be sent the whole log.
+     */
+    private void notifyRemoved(View before, long nowNanos) {
+        Leader now = leader;
+        View view = delivery.view();
+        if (now == null || view.number() == before.number() || !durable.isTermStable()) {
+            return;
+        }
+        List<MemberId> removed = before.members().stream()
+                .map(Member::id)
+                .filter(id -> !view.contains(id) && !status.isCrashed(id))
+                .toList();
+        if (!removed.isEmpty()) {
+            now.replicate(stall.isStalled(), nowNanos);
+            removed.forEach(id -> context.sender().gone(id, view.number()));
+        }
+    }
+
     private void leaveIfAlone() {
-        if (leaving && (delivery.view().size() == 1 && log.view().size() == 1 || isOnlyFixedVoter())) {
+        if (!leaving) {
+            return;
+        }
+        if (delivery.view().size() == 1 && log.view().size() == 1 || isOnlyFixedVoter()) {
             context.host()
                     .excluded(delivery.isWitness() ? CommitDelivery.LEFT_OUT : "this member left as the last member");
+        } else if (hasTooFewVoters()) {
+            context.host().excluded("this member left, and too few voters are running to commit a view");
         }
+    }
+
+    /**
+     * Returns true if so many fixed voters have left or are proven dead that no view can be committed. This member then
+     * leaves without a view change, and the group later resumes from the logs.
+     */
+    private boolean hasTooFewVoters() {
+        if (!durable.isDurable() || !delivery.isMember() || log.base().isUnknown()) {
+            return false;
+        }
+        List<Voter> running = log.config().all().stream()
+                .filter(voter -> !status.isCrashed(voter.id()))
+                .toList();
+        return !context.quorum().of(log.config(), seat -> VoterConfiguration.has(running, seat));
     }
 
     /**

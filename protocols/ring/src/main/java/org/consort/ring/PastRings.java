@@ -5,7 +5,6 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.spi.ByteReader;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Retains the rings that have ended at this member, but that another member may still be in, so that its requests can
@@ -32,12 +31,6 @@ final class PastRings {
                 passed(member.id(), rings.size());
             }
         }
-    }
-
-    /** Returns the most recently ended ring, or null if none is retained. */
-    @Nullable
-    RingView last() {
-        return rings.isEmpty() ? null : rings.get(rings.size() - 1);
     }
 
     /** Answers a member that is still in a past ring. Returns false if that ring is not known here. */

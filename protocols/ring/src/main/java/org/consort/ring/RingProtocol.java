@@ -305,6 +305,7 @@ final class RingProtocol implements VotingProtocol {
         reads.enter();
         boolean keepsView = settled.keeps(last.view());
         if (!keepsView) {
+            confirmToRemoved(last, settled);
             status.enter(next.view());
             context.install(next.view());
         }
@@ -316,6 +317,19 @@ final class RingProtocol implements VotingProtocol {
         }
         context.stalled("");
         next.enter(pending, nowNanos);
+    }
+
+    /**
+     * Confirms a decision to the members that it removes, without waiting for their queries, because this member may
+     * have left too before the queries arrive. The decision is sent first, in case they don't have it yet.
+     */
+    private void confirmToRemoved(RingView last, ViewProposal settled) {
+        for (Member member : last.view().members()) {
+            if (!settled.contains(member.id()) && !status.isGone(member.id())) {
+                last.sender().install(member.id(), settled);
+                last.sender().dismiss(member.id());
+            }
+        }
     }
 
     /**
@@ -348,22 +362,14 @@ final class RingProtocol implements VotingProtocol {
     }
 
     /**
-     * Leaves the group when no member continues. First notifies the members that are leaving or have just left, because
-     * they are waiting for a message that only this member can send.
+     * Leaves the group when no member continues. First notifies the members that are leaving too, because they are
+     * waiting for a message that only this member can send.
      */
     private void leaveAsLast() {
         RingView now = current();
         for (Member member : now.view().members()) {
             if (!member.id().equals(self) && status.isLeaving(member.id()) && !status.isCrashed(member.id())) {
                 now.sender().dismiss(member.id());
-            }
-        }
-        RingView before = past.last();
-        if (before != null && before.settled().isPresent()) {
-            for (Member member : before.view().members()) {
-                if (!now.view().contains(member.id())) {
-                    before.sender().install(member.id(), before.settled().orElseThrow());
-                }
             }
         }
         exclude("this member left as the last member");

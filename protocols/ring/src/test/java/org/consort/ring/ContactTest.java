@@ -105,6 +105,8 @@ class ContactTest {
         ProtocolSim sim = started(silent(1, 3));
         run(sim, 60);
         cut(sim, "a", "b", 700);
+        // Otherwise c would tell a of its exclusion.
+        sim.inject(new Fault.Cut("c", "a", 700));
         sim.inject(new Fault.FalseSuspicion("b", "a", 600));
         untilView(sim, "b", 2);
         untilView(sim, "c", 2);
