@@ -1,7 +1,8 @@
 # Three instances of the sample, under the available contract: the group is in memory, and continues with any one pod.
 # A partition can give a lock two holders, and lose one side's writes. Before you apply this file:
 #   printf 'k1 = %s\n' "$(openssl rand -base64 32)" >group
-#   kubectl create secret generic shop --from-file=group && rm group
+#   printf 'operator = %s\n' "$(openssl rand -hex 32)" >tokens
+#   kubectl create secret generic shop --from-file=group --from-file=tokens && rm group tokens
 # and set 'image' below to that of your registry. See docs/guide/spring.md.
 apiVersion: v1
 kind: ConfigMap
@@ -19,10 +20,10 @@ data:
         policy: last-survivor
         security: encrypted
         security.secrets: /run/secrets/shop/group
+      actuator.credentials: /run/secrets/shop/tokens
     # The probes are /livez and /readyz on the application's port.
     management.endpoint.health.probes.add-additional-paths: true
-    management.endpoint.health.group.readiness.include: readinessState,consort
-    # The Actuator can change the group and has no authentication here, so only 'kubectl port-forward' reaches it.
+    # The Actuator shows the names of all locks without a token, so only 'kubectl port-forward' reaches it.
     management.server: {address: 127.0.0.1, port: 8081}
     management.endpoints.web.exposure.include: health,consort
     management.endpoint.consort.access: unrestricted

@@ -1,7 +1,8 @@
 # Three instances of the sample, under the consistent contract: the group is on disk, a lock never has two holders,
 # and no acknowledged write is lost. It needs three machines, and serves while two of them run. Before you apply this file:
 #   printf 'k1 = %s\n' "$(openssl rand -base64 32)" >group
-#   kubectl create secret generic shop --from-file=group && rm group
+#   printf 'operator = %s\n' "$(openssl rand -hex 32)" >tokens
+#   kubectl create secret generic shop --from-file=group --from-file=tokens && rm group tokens
 # and set 'image' below to that of your registry. See docs/guide/spring.md.
 apiVersion: v1
 kind: ConfigMap
@@ -24,10 +25,10 @@ data:
         static.members: shop-0,shop-1,shop-2
         security: encrypted
         security.secrets: /run/secrets/shop/group
+      actuator.credentials: /run/secrets/shop/tokens
     # The probes are /livez and /readyz on the application's port.
     management.endpoint.health.probes.add-additional-paths: true
-    management.endpoint.health.group.readiness.include: readinessState,consort
-    # The Actuator can change the group and has no authentication here, so only 'kubectl port-forward' reaches it.
+    # The Actuator shows the names of all locks without a token, so only 'kubectl port-forward' reaches it.
     management.server: {address: 127.0.0.1, port: 8081}
     management.endpoints.web.exposure.include: health,consort
     management.endpoint.consort.access: unrestricted

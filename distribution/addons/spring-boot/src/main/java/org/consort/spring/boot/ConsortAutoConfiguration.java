@@ -13,6 +13,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.web.annotation.WebEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -26,12 +27,13 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Provides a {@link Node}, its {@link Group}, and an adapter for each framework on the class path, unless the
  * application has its own.
  */
-@AutoConfiguration
+@AutoConfiguration(before = ApplicationAvailabilityAutoConfiguration.class)
 public class ConsortAutoConfiguration {
 
     @Bean
@@ -70,6 +72,13 @@ public class ConsortAutoConfiguration {
     Liveness consortLiveness(
             Groups groups, ApplicationEventPublisher events, ObjectProvider<ApplicationAvailability> availability) {
         return new Liveness(groups.all(), events, availability);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(ApplicationAvailability.class)
+    @ConditionalOnBooleanProperty(name = "management.health.consort.enabled", matchIfMissing = true)
+    Readiness consortReadiness(ObjectProvider<Groups> groups) {
+        return new Readiness(SingletonSupplier.of(groups::getObject));
     }
 
     @Bean
@@ -120,8 +129,8 @@ public class ConsortAutoConfiguration {
     @ConditionalOnClass(WebEndpoint.class)
     static class Actuator {
         @Bean
-        ConsortEndpoint consortEndpoint(Groups groups) {
-            return new ConsortEndpoint(groups);
+        ConsortEndpoint consortEndpoint(Groups groups, ConsortProperties properties) {
+            return new ConsortEndpoint(groups, properties.actuatorTokens());
         }
     }
 

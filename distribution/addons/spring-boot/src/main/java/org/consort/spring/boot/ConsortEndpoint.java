@@ -2,6 +2,7 @@ package org.consort.spring.boot;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,7 +14,9 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.ProtocolStack;
 import org.consort.VoterId;
+import org.consort.internal.TokenFile;
 import org.consort.monitoring.Inventory;
+import org.consort.spi.access.Role;
 import org.springframework.boot.actuate.endpoint.Access;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
@@ -25,18 +28,22 @@ import org.springframework.util.StringUtils;
 
 /**
  * The Actuator endpoint that serves the same lists as Consort's console. It can force a group, or change its voters,
- * only if {@code management.endpoint.consort.access} is {@code unrestricted}.
+ * only if {@code management.endpoint.consort.access} is {@code unrestricted}, and only for a request with an operator's
+ * token. The token is in the body, because an endpoint can't read headers under all of Spring's web frameworks.
  */
 @WebEndpoint(id = "consort", defaultAccess = Access.READ_ONLY)
 public class ConsortEndpoint {
 
     private static final int DEFAULT_LIMIT = 100;
     private static final int MAX_LIMIT = 1000;
+    private static final int STATUS_FORBIDDEN = 403;
     private static final int STATUS_CONFLICT = 409;
 
     private final Groups groups;
+    private final Optional<TokenFile> tokens;
 
-    ConsortEndpoint(Groups groups) {
+    ConsortEndpoint(Groups groups, Optional<TokenFile> tokens) {
+        this.tokens = tokens;
         this.groups = groups;
     }
 
@@ -77,13 +84,15 @@ public class ConsortEndpoint {
      * {@linkplain org.consort.GroupAdmin#changeStack(ProtocolStack, Force) Forces} a blocked group to continue with the
      * instances that are reachable. Data that only the other instances have is lost.
      *
-     * @param force must be true. It forces the request to have a body, because a request without a body could be forged
-     *     by a form on another web site
+     * @param force must be true, to confirm the request
      */
     @WriteOperation
-    public WebEndpointResponse<Map<String, Object>> force(@Selector String group, boolean force) {
+    public WebEndpointResponse<Map<String, Object>> force(
+            @Selector String group, boolean force, @Nullable String token) {
         Optional<Group> found = groups.find(group);
-        if (found.isEmpty()) {
+        if (!isOperator(token)) {
+            return forbidden();
+        } else if (found.isEmpty()) {
             return problem(WebEndpointResponse.STATUS_NOT_FOUND, "there is no group '" + group + "'");
         } else if (!force) {
             return problem(WebEndpointResponse.STATUS_BAD_REQUEST, "'force' must be true");
@@ -105,9 +114,15 @@ public class ConsortEndpoint {
      */
     @WriteOperation
     public WebEndpointResponse<Map<String, Object>> changeVoters(
-            @Selector String group, @Selector String list, @Nullable String remove, @Nullable String add) {
+            @Selector String group,
+            @Selector String list,
+            @Nullable String remove,
+            @Nullable String add,
+            @Nullable String token) {
         Optional<Group> found = groups.find(group);
-        if (found.isEmpty()) {
+        if (!isOperator(token)) {
+            return forbidden();
+        } else if (found.isEmpty()) {
             return problem(WebEndpointResponse.STATUS_NOT_FOUND, "there is no group '" + group + "'");
         } else if (!list.equals("voters")) {
             return problem(WebEndpointResponse.STATUS_NOT_FOUND, "only the list 'voters' can be changed");
@@ -118,6 +133,19 @@ public class ConsortEndpoint {
                 found.get().admin().changeVoters(names(remove), names(add)),
                 voters -> Map.of(
                         "voters", voters.stream().map(VoterId::name).sorted().toList()));
+    }
+
+    private boolean isOperator(@Nullable String token) {
+        return tokens.flatMap(file -> file.client(Objects.requireNonNullElse(token, "")))
+                .filter(client -> client.role().includes(Role.OPERATE))
+                .isPresent();
+    }
+
+    private WebEndpointResponse<Map<String, Object>> forbidden() {
+        return problem(
+                STATUS_FORBIDDEN,
+                "the field 'token' must have a token with the role 'operate', from the file that consort.actuator.credentials names"
+                        + (tokens.isPresent() ? "" : ". That property is not set"));
     }
 
     private static Set<String> names(@Nullable String text) {

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -18,6 +18,7 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.internal.TokenFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,8 +27,6 @@ import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
-import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
-import org.springframework.boot.context.properties.source.IterableConfigurationPropertySource;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
 import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
@@ -49,11 +48,14 @@ final class ConsortProperties {
             @Nullable Boolean local,
             @DefaultValue("") String data,
             @DefaultValue LeaderValues leader,
+            @DefaultValue ActuatorValues actuator,
             @DefaultValue NodeValues node,
             @DefaultValue Map<String, String> group,
             @DefaultValue Map<String, Map<String, String>> transports) {}
 
     record LeaderValues(@DefaultValue("30s") Duration timeout) {}
+
+    record ActuatorValues(@DefaultValue("") String credentials) {}
 
     record NodeValues(
             @DefaultValue("") String name, @DefaultValue Map<String, String> properties) {}
@@ -65,12 +67,7 @@ final class ConsortProperties {
                 "consort",
                 Bindable.of(Values.class),
                 new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter()));
-        isLocal = Objects.requireNonNullElse(
-                values.local(),
-                values.equals(new Values(null, "", values.leader(), new NodeValues("", Map.of()), Map.of(), Map.of())));
-        if (isLocal && values.local() == null) {
-            refuseMisspeltSeeds(environment);
-        }
+        isLocal = LocalMode.isOn(values.local(), environment);
         group.putAll(values.group());
         // In the map, a list appears as seeds.0, seeds.1 and so on, merged from all property sources. Bind it again as
         // a list, so that it comes from only one source.
@@ -84,25 +81,6 @@ final class ConsortProperties {
                                 ",",
                                 binder.bind("consort.group." + list, String[].class)
                                         .get()));
-            }
-        }
-    }
-
-    /**
-     * Rejects properties that look like a misspelling of {@code consort.group.seeds}. Spring's binder would ignore them
-     * if they have another prefix, or are environment variables or system properties.
-     */
-    private static void refuseMisspeltSeeds(Environment environment) {
-        Pattern seeds = Pattern.compile("(consort.*|group.?)seeds");
-        for (var source : ConfigurationPropertySources.get(environment)) {
-            if (source instanceof IterableConfigurationPropertySource names) {
-                for (var name : names) {
-                    if (seeds.matcher(name.toString()).find()) {
-                        throw new ConsortPropertyException(
-                                name.toString(),
-                                "without consort.group.seeds (CONSORT_GROUP_SEEDS), each instance would lead a group of its own");
-                    }
-                }
             }
         }
     }
@@ -121,7 +99,12 @@ final class ConsortProperties {
     }
 
     private NodeSettings nodeSettings() {
-        if (isLocal) {
+        // Without any settings, the node needs no fixed port: only a group bean of the application can use it.
+        if (isLocal
+                || group.isEmpty()
+                        && values.transports().isEmpty()
+                        && values.data().isEmpty()
+                        && values.node().equals(new NodeValues("", Map.of()))) {
             return NodeSettings.named("local").with("tcp", "port", "0");
         }
         Map<String, String> properties = new TreeMap<>(values.node().properties());
@@ -164,19 +147,6 @@ final class ConsortProperties {
         String protocol = group.getOrDefault("protocol", defaults.protocol());
         Map<String, String> settings = new TreeMap<>(group);
         settings.keySet().removeAll(Set.of("name", "protocol", "transport", "seeds"));
-        for (String key : settings.keySet()) {
-            // Reject settings for a protocol that is not in use. Consort would ignore them, so a group that was meant
-            // to be durable would run in memory.
-            if (key.matches("(ring|quorum)\\..*") && !key.startsWith(protocol + ".")) {
-                throw new ConsortPropertyException(
-                        "consort.group." + key,
-                        "it has no effect, because consort.group.protocol is '" + protocol + "'");
-            }
-        }
-        if (group.getOrDefault("quorum.storage", "").strip().equals("durable")
-                && values.data().isEmpty()) {
-            throw new ConsortPropertyException("consort.data", "a durable group needs a directory for its log");
-        }
         String transport = group.getOrDefault("transport", defaults.transport());
         LoopbackCheck.check(transport, values.transports().getOrDefault(transport, Map.of()), seeds());
         return new GroupSettings(defaults.name(), protocol, transport, seeds(), settings);
@@ -202,11 +172,24 @@ final class ConsortProperties {
         return values.leader().timeout();
     }
 
+    /** Returns the tokens that the Actuator's write operations accept, or empty if none are configured. */
+    Optional<TokenFile> actuatorTokens() {
+        try {
+            return Optional.of(values.actuator().credentials())
+                    .filter(file -> !file.isEmpty())
+                    .map(file -> TokenFile.read(
+                            Path.of(file), "the Actuator endpoint", LoggerFactory.getLogger(TokenFile.class)::error));
+        } catch (IllegalArgumentException e) {
+            throw new ConsortPropertyException("consort.actuator.credentials", String.valueOf(e.getMessage()));
+        }
+    }
+
     private List<String> seeds() {
         List<String> seeds = List.of(StringUtils.tokenizeToStringArray(group.getOrDefault("seeds", ""), ","));
         if (seeds.isEmpty()) {
             throw new ConsortPropertyException(
-                    "consort.group.seeds", "without seeds, each instance would lead a group of its own");
+                    "consort.group.seeds",
+                    "without seeds (CONSORT_GROUP_SEEDS), each instance would lead a group of its own");
         }
         for (String seed : seeds) {
             if (!seed.matches(".+:\\d+|(.+@)?file:.+")) {

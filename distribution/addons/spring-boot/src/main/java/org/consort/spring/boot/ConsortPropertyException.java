@@ -21,7 +21,7 @@ final class ConsortPropertyException extends RuntimeException {
             return new FailureAnalysis(
                     cause.getMessage(),
                     "Correct " + cause.names
-                            + "; see docs/guide/spring.md. To run a single instance, as in a test, set consort.local=true.",
+                            + "; see docs/guide/spring.md. To run a single instance, set consort.local=true instead of the seeds.",
                     cause);
         }
     }

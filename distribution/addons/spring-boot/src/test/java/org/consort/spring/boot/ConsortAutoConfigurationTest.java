@@ -1,5 +1,6 @@
 package org.consort.spring.boot;
 
+import static org.consort.spring.boot.Applications.TOKEN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -26,11 +27,15 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
+import org.springframework.boot.availability.ApplicationAvailability;
+import org.springframework.boot.availability.ReadinessState;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
-import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.integration.support.locks.LockRegistry;
 
 @ExtendWith(OutputCaptureExtension.class)
@@ -52,6 +57,7 @@ class ConsortAutoConfigurationTest {
                     DistributedCounter.of(context.getBean(Group.class), "starts")
                             .incrementAndGet());
             assertEquals("UP", context.getBean(Groups.class).status());
+            assertEquals(ReadinessState.ACCEPTING_TRAFFIC, readiness(context));
             assertInstanceOf(ConsortLockRegistry.class, context.getBean(LockRegistry.class));
             assertInstanceOf(ConsortLockProvider.class, context.getBean(LockProvider.class));
         }
@@ -65,7 +71,7 @@ class ConsortAutoConfigurationTest {
 
     @Test
     void the_endpoint_changes_the_voters_of_a_durable_group(@TempDir Path data) throws Exception {
-        var context = applications.start(MEMBER + "consort.data=" + data
+        var context = applications.start(MEMBER + Applications.credentials(data) + " consort.data=" + data
                 + " consort.group.bootstrap=always consort.group.protocol=quorum consort.group.quorum.storage=durable");
         Group group = context.getBean(Group.class);
         Await.until(
@@ -75,12 +81,16 @@ class ConsortAutoConfigurationTest {
 
         assertEquals(
                 Map.of("voters", List.of("n1")),
-                endpoint.changeVoters("main", "voters", "n1", " n1, n1").getBody());
-        var refusal = endpoint.changeVoters("main", "voters", null, "n1,n2");
+                endpoint.changeVoters("main", "voters", "n1", " n1, n1", TOKEN).getBody());
+        assertEquals(
+                403, endpoint.changeVoters("main", "voters", "n1", "n1", null).getStatus());
+        var refusal = endpoint.changeVoters("main", "voters", null, "n1,n2", TOKEN);
         assertEquals(409, refusal.getStatus());
         assertTrue(String.valueOf(refusal.getBody()).contains("'n2' is not a member"));
-        assertEquals(400, endpoint.changeVoters("main", "voters", "", null).getStatus());
-        assertEquals(404, endpoint.changeVoters("main", "locks", "n1", "n1").getStatus());
+        assertEquals(
+                400, endpoint.changeVoters("main", "voters", "", null, TOKEN).getStatus());
+        assertEquals(
+                404, endpoint.changeVoters("main", "locks", "n1", "n1", TOKEN).getStatus());
         context.close();
     }
 
@@ -89,6 +99,10 @@ class ConsortAutoConfigurationTest {
         var context = applications.start(MEMBER);
 
         assertEquals("OUT_OF_SERVICE", context.getBean(Groups.class).status());
+        assertEquals(ReadinessState.REFUSING_TRAFFIC, readiness(context));
+        assertEquals(
+                403,
+                context.getBean(ConsortEndpoint.class).force("main", true, "").getStatus());
         assertEquals(
                 503,
                 context.getBean(ConsortEndpoint.class)
@@ -166,38 +180,57 @@ class ConsortAutoConfigurationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {"CONSORT_SEEDS", "CONSORT_GROUPS_SEEDS_0", "consrot.group.seeds", "spring.consort.group.seeds"})
-    void misspelt_seeds_property_is_rejected_instead_of_starting_in_local_mode(String name) {
-        assertThrows(ConsortPropertyException.class, () -> bindVariable(name));
+    @ValueSource(strings = {"", "consrot.group.seeds=a:1", "consort.group.name=shop"})
+    void outside_a_test_an_application_without_seeds_does_not_start(String properties, CapturedOutput output) {
+        assertThrows(RuntimeException.class, () -> applications.startOutsideTest(properties));
+
+        assertTrue(output.getAll().matches("(?s).*Correct consort.group.seeds.*consort.local=true.*"), output::getAll);
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"CONSORT_GROUP_SEEDS", "CONSORT_GROUP_SEEDS_0", "CONSORT_HOME", "CASSANDRA_SEEDS"})
-    void correct_seeds_variables_and_unrelated_environment_variables_are_accepted(String name) {
-        bindVariable(name);
+    @Test
+    void local_mode_overrides_only_seeds_with_a_lower_precedence(CapturedOutput output) {
+        var alone = applications.startOutsideTest(MEMBER, "--consort.local=true");
+        assertEquals("local", alone.getBean(Group.class).self().name());
+
+        assertThrows(
+                RuntimeException.class,
+                () -> applications.startOutsideTest("consort.local=true", "--consort.group.seeds=127.0.0.1:1"));
+        assertTrue(output.getAll().contains("Correct consort.local"), output::getAll);
     }
 
-    private static void bindVariable(String name) {
-        var environment = new StandardEnvironment();
-        environment
-                .getPropertySources()
-                .addFirst(new SystemEnvironmentPropertySource("systemEnvironment", Map.of(name, "a:1")));
-        new ConsortProperties(environment);
+    @Test
+    void test_without_seeds_runs_alone_whatever_else_is_set() {
+        var context = applications.start("consort.group.security=encrypted");
+
+        assertEquals("local", context.getBean(Group.class).self().name());
+    }
+
+    @ImportAutoConfiguration({ApplicationAvailabilityAutoConfiguration.class, ConsortAutoConfiguration.class})
+    static class AutoConfigured {}
+
+    @Test
+    void readiness_replaces_that_of_spring_boot() {
+        try (var context = new AnnotationConfigApplicationContext(AutoConfigured.class)) {
+            assertInstanceOf(Readiness.class, context.getBean(ApplicationAvailability.class));
+        }
+    }
+
+    private static ReadinessState readiness(ApplicationContext context) {
+        return context.getBean(ApplicationAvailability.class).getReadinessState();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "gruop.seeds=a:1",
+                "actuator.credentials=/no/file",
                 "node.name=a/b",
                 "node.name=",
-                "data= consort.group.protocol=quorum consort.group.quorum.storage=durable",
                 "group.seeds=",
                 "group.seeds=dns:shop",
                 "group.seeds=${SEEDS}",
                 "group.seed=a:1",
-                "group.suspicion.timeout.ms=2s",
+                "group.suspicion.timeout.ms=soon",
                 "group.unlisted.timeout.ms=15000",
                 "group.protocol=raft",
                 "group.ring.resilience=x",

@@ -1,11 +1,14 @@
 package org.consort.spring.boot;
 
+import static org.consort.spring.boot.Applications.TOKEN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +22,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.LivenessState;
@@ -39,21 +43,25 @@ class ProbesTest {
     }
 
     @Test
-    void blocked_instance_stays_up_and_live_and_its_endpoint_can_force_the_group_to_continue() {
-        var context = applications.start(consort.group("a"), AVAILABILITY);
+    void blocked_instance_stays_up_and_live_and_its_endpoint_can_force_the_group_to_continue(@TempDir Path folder)
+            throws IOException {
+        var context = applications.start(consort.group("a"), AVAILABILITY, Applications.credentials(folder));
         ConsortEndpoint endpoint = context.getBean(ConsortEndpoint.class);
         String group = consort.group("a").name();
-        assertEquals(409, endpoint.force(group, true).getStatus());
+        assertEquals(409, endpoint.force(group, true, TOKEN).getStatus());
 
         consort.cut("a");
         consort.awaitState("a", Group.State.BLOCKED);
         assertEquals("UP", context.getBean(Groups.class).status());
         assertEquals(LivenessState.CORRECT, liveness(context));
 
-        assertEquals(400, endpoint.force(group, false).getStatus());
+        assertEquals(403, endpoint.force(group, true, null).getStatus());
+        assertEquals(403, endpoint.force(group, true, "wrong").getStatus());
+        assertEquals(403, endpoint.force(group, true, "bob" + TOKEN).getStatus());
+        assertEquals(400, endpoint.force(group, false, TOKEN).getStatus());
         assertEquals(
                 Map.of("missing", List.of("b", "c")),
-                endpoint.force(group, true).getBody());
+                endpoint.force(group, true, TOKEN).getBody());
         consort.group("a").submit(ByteBuffer.allocate(1)).join();
     }
 
