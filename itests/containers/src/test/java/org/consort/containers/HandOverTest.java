@@ -47,6 +47,14 @@ class HandOverTest {
             home.run("start", "--wait", "90s").expect(0);
             job(home, "wait", "j").expect(0).prints("resumed from restart");
             job(home, "output", "j").expect(0).prints("saved");
+
+            job(home, "submit", "--id", "once", "touch " + up + ".once; sleep 1000")
+                    .expect(0);
+            Await.until("it runs", () -> Files.exists(folder.resolve("up.once")));
+            home.run("stop").expect(1).prints("would lose the running jobs [once]");
+            job(home, "cancel", "once").expect(0);
+            job(home, "wait", "once").prints("CANCELLED");
+            home.run("stop").expect(0);
         } finally {
             TestHome.destroy(List.of(home));
         }

@@ -18,6 +18,12 @@ public final class Routes {
      */
     public record Found(Route route, Map<String, String> variables) {}
 
+    /**
+     * The path at which an extension can list the work that a planned stop would lose, as sentences in the field
+     * {@code losses}. The commands that stop a container refuse to do so while that list is not empty.
+     */
+    public static final String STOP_LOSSES = "/v1/stop-losses";
+
     /** The routes that exist without any extension. */
     static final Routes CORE = new Routes(GroupHandlers.routes())
             .with(InventoryHandlers.routes())

@@ -16,7 +16,7 @@ import org.consort.launcher.BackupCommands;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ApiClient;
 import org.consort.launcher.client.ContainerProcess;
-import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.Terminal;
 import org.consort.launcher.client.TrustedPaths;
 import org.consort.launcher.client.WatchOption;
@@ -141,6 +141,7 @@ public final class Main {
                 if (line.has("--force")) {
                     container.stopNow();
                 } else {
+                    HandOver.refuseIfWorkIsLost(home);
                     container.stop(false);
                 }
             }
@@ -213,13 +214,11 @@ public final class Main {
             throw new IllegalArgumentException("--token requires --at HOST:PORT");
         }
         Path home = home(line);
-        // If the home belongs to another user, use the HTTP API, with the rights of a client without a token.
-        return ContainerProcess.isForeign(home)
-                ? new EtcFolder(home)
-                        .api()
-                        .orElseThrow(() -> new IOException(
-                                home + " belongs to another user, and has no HTTP API: run the command as that user"))
-                : new AdminSocket(home);
+        if (ContainerProcess.isForeign(home)) {
+            throw new IOException(home
+                    + " belongs to another user: run the command as that user, or use --at HOST:PORT --token FILE");
+        }
+        return new AdminSocket(home);
     }
 
     /** Runs the demo by reflection. The demo is in a separate jar, because it is also a bundle. */

@@ -15,6 +15,7 @@ import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
+import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.TrustedPaths;
 
 /**
@@ -62,6 +63,9 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         for (Path other : others) {
             checkRestart(other);
             checkServiceManager(other, link);
+        }
+        if (restarted.isPresent() && !line.has("--force")) {
+            HandOver.refuseIfWorkIsLost(home);
         }
         if (restarted.isPresent()) {
             new TrustedPaths(base).checkHome(home, "--home");

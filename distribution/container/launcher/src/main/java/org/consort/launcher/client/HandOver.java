@@ -8,6 +8,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import org.consort.commands.Routes;
 
 /**
  * Lets a command monitor the hand-over of the containers that it stops. The command and the containers communicate
@@ -25,6 +27,29 @@ public final class HandOver {
     public static final String SKIP_FILE = "run/handover.skip";
 
     private HandOver() {}
+
+    /**
+     * Throws if the container in this home has work that it can't hand over, and that a stop would therefore lose. A
+     * container that is not running, or still starting, has no such work.
+     */
+    public static void refuseIfWorkIsLost(Path home) throws IOException {
+        AdminSocket socket = new AdminSocket(home);
+        if (socket.isListening() && lossesAt(socket) instanceof List<?> losses && !losses.isEmpty()) {
+            throw new IOException("stopping the container in " + home + " would lose "
+                    + losses.stream().map(String::valueOf).collect(Collectors.joining("; "))
+                    + ". --force stops it anyway");
+        }
+    }
+
+    private static Object lossesAt(AdminSocket socket) throws IOException {
+        try {
+            return socket.get(Routes.STOP_LOSSES).getOrDefault("losses", List.of());
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot check whether a stop would lose work: " + e.getMessage() + ". Try again, or use --force",
+                    e);
+        }
+    }
 
     /** Makes the container in this home skip its hand-over, or the remainder of a hand-over in progress. */
     public static void skip(Path home) {

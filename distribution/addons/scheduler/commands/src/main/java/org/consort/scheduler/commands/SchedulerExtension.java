@@ -6,10 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.consort.commands.ApiResponse;
 import org.consort.commands.Command;
 import org.consort.commands.Extension;
 import org.consort.commands.Route;
+import org.consort.commands.Routes;
 import org.consort.scheduler.Scheduler;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -28,6 +32,7 @@ public final class SchedulerExtension implements Extension {
 
     private final Map<String, Scheduler> schedulers = new ConcurrentHashMap<>();
     private final Map<String, Supplier<Map<String, Double>>> checkpointAges = new ConcurrentHashMap<>();
+    private final List<Supplier<List<String>>> unrepeatableJobs = new CopyOnWriteArrayList<>();
 
     /** Makes the scheduler of a group available to this extension, under the group's name. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -54,6 +59,20 @@ public final class SchedulerExtension implements Extension {
         checkpointAges.values().remove(ages);
     }
 
+    /** Adds the supplier of the ids of a scheduler's jobs that a stop of this node would lose. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(consort.jobs=unrepeatable)")
+    public void addUnrepeatableJobs(Supplier<List<String>> ids) {
+        unrepeatableJobs.add(ids);
+    }
+
+    /** Removes the supplier of a scheduler's jobs that a stop would lose. */
+    public void removeUnrepeatableJobs(Supplier<List<String>> ids) {
+        unrepeatableJobs.remove(ids);
+    }
+
     @Override
     public String name() {
         return "scheduler";
@@ -66,7 +85,21 @@ public final class SchedulerExtension implements Extension {
 
     @Override
     public List<Route> routes() {
-        return new JobHandlers(Collections.unmodifiableMap(schedulers)).routes();
+        Route losses = Route.of("GET", Routes.STOP_LOSSES, request -> ApiResponse.of(Map.of("losses", losses())))
+                .load(Route.Load.LOCAL)
+                .localOnly();
+        return Stream.concat(
+                        new JobHandlers(Collections.unmodifiableMap(schedulers)).routes().stream(), Stream.of(losses))
+                .toList();
+    }
+
+    private List<String> losses() {
+        List<String> ids =
+                unrepeatableJobs.stream().flatMap(each -> each.get().stream()).toList();
+        return ids.isEmpty()
+                ? List.of()
+                : List.of("the running jobs " + ids + ", which have one attempt and no checkpoints. To let them finish,"
+                        + " set 'slots = 0' in the scheduler's configuration, and wait");
     }
 
     @Override

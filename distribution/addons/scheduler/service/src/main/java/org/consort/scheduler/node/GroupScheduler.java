@@ -35,6 +35,7 @@ final class GroupScheduler implements AutoCloseable {
     private final SchedulerApi api;
     private final List<Registration> registrations;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private volatile boolean hasSlots;
 
     /**
      * Opens the scheduler.
@@ -54,6 +55,7 @@ final class GroupScheduler implements AutoCloseable {
                 attempts,
                 () -> Stream.concat(secrets.get().stream(), Stream.of(data, attempts, archives))
                         .collect(Collectors.toSet()));
+        containment.allowUncontained(capacity.uncontained());
         context = new JobSlot.Context(
                 group,
                 table,
@@ -94,15 +96,17 @@ final class GroupScheduler implements AutoCloseable {
     void resize(Capacity capacity) {
         context.replicator().store().reserve(capacity.reserveBytes());
         api.limitInput(capacity.inputBytes());
+        context.containment().allowUncontained(capacity.uncontained());
         runner.resize(capacity);
-        if (capacity.slots() > 0) {
+        hasSlots = capacity.slots() > 0;
+        if (hasSlots) {
             context.disk().expectCommands();
             // Probe for namespace support now, so that the status shows the result before the first job runs.
             context.workers().execute(() -> {
                 try {
                     context.containment().launcher();
                 } catch (IOException | InterruptedException e) {
-                    LOG.debug("the first job tries again to find out whether there are namespaces", e);
+                    LOG.debug("there are no namespaces, or the first job tries again to find that out", e);
                 }
             });
         }
@@ -110,7 +114,9 @@ final class GroupScheduler implements AutoCloseable {
 
     /** Returns the reason why this node runs no jobs although it has slots, if any. */
     Optional<String> refusal() {
-        return runner.refusal().or(() -> context.disk().problem().map(why -> "its jobs are paused, because " + why));
+        return runner.refusal()
+                .or(() -> context.containment().refusal().filter(why -> hasSlots))
+                .or(() -> context.disk().problem().map(why -> "its jobs are paused, because " + why));
     }
 
     /** See {@link JobRunner#heldJobs} and {@link Containment#limitation}. */
@@ -121,6 +127,11 @@ final class GroupScheduler implements AutoCloseable {
     /** See {@link JobRunner#handOver}. */
     Optional<String> handOver(Duration limit) {
         return runner.handOver(limit);
+    }
+
+    /** See {@link JobRunner#unrepeatableJobs}. */
+    List<String> unrepeatableJobs() {
+        return runner.unrepeatableJobs();
     }
 
     /** See {@link JobRunner#checkpointAges}. */

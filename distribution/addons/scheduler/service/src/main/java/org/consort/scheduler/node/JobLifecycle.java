@@ -109,9 +109,12 @@ final class JobLifecycle {
      * at most once becomes LOST.
      */
     static Job handedOver(Job job, String cause, Instant now) {
-        return job.spec().attempts() > 1 || job.spec().checkpoint().isPresent()
-                ? returned(job, cause, now)
-                : interrupted(job, cause, now);
+        return isRepeatable(job) ? returned(job, cause, now) : interrupted(job, cause, now);
+    }
+
+    /** Returns true if the job may start again after its member was stopped on purpose. */
+    static boolean isRepeatable(Job job) {
+        return job.spec().attempts() > 1 || job.spec().checkpoint().isPresent();
     }
 
     /** Returns the job after its member has put it back in the queue, without using up an attempt. */

@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.DirectMessage;
 import org.consort.Group;
 import org.consort.GroupListener;
@@ -106,6 +107,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private long inViewNanos = System.nanoTime();
     private volatile boolean refused;
 
+    /** The jobs of other members that had ranks at this member at the last check. */
+    private volatile List<Job> hosted = List.of();
+
     /** This member's offer that is currently being written to the table, if any. */
     private Optional<Offer> offering = Optional.empty();
 
@@ -176,6 +180,18 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 .map(JobSlot::job)
                 .filter(job -> job.spec().checkpoint().isPresent())
                 .collect(Collectors.toMap(Job::id, progress::checkpointAgeSeconds, (one, other) -> one));
+    }
+
+    /** Returns the ids of the jobs that a stop of this member would lose. May be called from any thread. */
+    List<String> unrepeatableJobs() {
+        Stream<Job> own =
+                slots.values().stream().filter(slot -> slot.result().isEmpty()).map(JobSlot::job);
+        return Stream.concat(own, hosted.stream())
+                .filter(job -> !JobLifecycle.isRepeatable(job))
+                .map(Job::id)
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     /** Applies new settings, such as how many jobs may run at the same time. Running jobs continue. */
@@ -277,6 +293,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             // Kill the local jobs, because the group continues without this member and may run those jobs elsewhere.
             slots.values().forEach(slot -> slot.kill("member " + name + " left the group"));
             shell.clear();
+            hosted = List.of();
         }
         if (departure.stopMillis() > 0) {
             slots.values().forEach(slot -> slot.handOver(name, Duration.ofMillis(departure.stopMillis())));
@@ -300,6 +317,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     .flatMap(known -> progress.hold(known.job()))
                     .isEmpty());
             board.in(RUNNING).forEach(running -> follow(running, view));
+            hosted = board.in(RUNNING).stream()
+                    .map(VersionedJob::job)
+                    .filter(job -> !isOurs(job) && JobLifecycle.slotsAt(job, name) > 0)
+                    .toList();
             unreported.removeIf(this::reportLate);
             view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));
             forgetOldest();

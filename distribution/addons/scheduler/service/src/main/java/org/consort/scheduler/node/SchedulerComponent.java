@@ -159,11 +159,13 @@ public final class SchedulerComponent
                     context.getService(reference), data.toAbsolutePath(), () -> secrets(Path.of(home)), capacity);
             Function<Duration, Optional<String>> handOver = scheduler::handOver;
             Supplier<Map<String, Double>> ages = scheduler::checkpointAges;
+            Supplier<List<String>> unrepeatable = scheduler::unrepeatableJobs;
             return new Open(
                     scheduler,
                     List.of(
                             register(Scheduler.class, scheduler.api(), Map.of()),
                             register(Function.class, handOver, Map.of("consort.handover", "true")),
+                            register(Supplier.class, unrepeatable, Map.of("consort.jobs", "unrepeatable")),
                             register(Supplier.class, ages, Map.of("consort.gauge", "job.checkpoint.age"))));
         } catch (IOException | IllegalArgumentException | InvalidSyntaxException e) {
             refusal = refuse(group, e);

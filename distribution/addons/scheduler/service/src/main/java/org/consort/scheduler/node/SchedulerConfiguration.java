@@ -21,6 +21,9 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
     @AttributeDefinition(description = "Whether to run jobs even if the group's security level is none")
     boolean unprotected() default false;
 
+    @AttributeDefinition(description = "Whether to run jobs even if they can't get namespaces")
+    boolean uncontained() default false;
+
     @AttributeDefinition(
             description = "Number of finished jobs without files that the group keeps",
             min = "1",

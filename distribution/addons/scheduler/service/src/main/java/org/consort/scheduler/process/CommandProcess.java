@@ -65,6 +65,8 @@ public final class CommandProcess {
 
     private final Process guard;
     private final boolean hasNamespaces;
+    private final Invocation invocation;
+    private final Path workingDirectory;
     private final Path directory;
     private final Optional<PathMatcher> checkpoints;
     private final int outputBytes;
@@ -91,6 +93,8 @@ public final class CommandProcess {
     private CommandProcess(JobSpec spec, Invocation invocation, Containment.Launcher launcher, Process guard) {
         this.guard = guard;
         this.hasNamespaces = launcher.hasNamespaces();
+        this.invocation = invocation;
+        this.workingDirectory = spec.directory().map(Path::of).orElse(invocation.directory());
         this.directory = launcher.directory(invocation.directory());
         this.checkpoints = spec.checkpoint().map(CheckpointPolicy::matcher);
         this.outputBytes = spec.limits().outputBytes();
@@ -336,8 +340,12 @@ public final class CommandProcess {
             // This also kills the processes that the command has left running in the background.
             finish(reader);
             OptionalInt code = why.isEmpty() ? OptionalInt.of(exited.getNow(KILLED)) : OptionalInt.empty();
-            ended.complete(new ExitStatus(code, why, output()));
+            ended.complete(new ExitStatus(code, code.isPresent() ? explain(code.getAsInt()) : why, output()));
         }
+    }
+
+    private String explain(int exitCode) {
+        return WindowsScripts.explain(invocation.command(), workingDirectory, invocation.directory(), exitCode != 0);
     }
 
     /**

@@ -36,8 +36,10 @@ public final class Containment {
 
     private final Path folder;
     private final Supplier<Set<Path>> secrets;
+    private final List<String> namespaces;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile @Nullable Launcher launcher;
+    private volatile boolean isOptional;
 
     /**
      * A method of starting guard processes, with or without namespaces.
@@ -96,13 +98,26 @@ public final class Containment {
      * @param secrets supplies the files and directories that commands must not see. They need not exist
      */
     public Containment(Path folder, Supplier<Set<Path>> secrets) {
+        this(folder, secrets, NAMESPACES);
+    }
+
+    /** Creates an instance that creates the namespaces with the given command. */
+    Containment(Path folder, Supplier<Set<Path>> secrets, List<String> namespaces) {
         this.folder = folder;
         this.secrets = secrets;
+        this.namespaces = namespaces;
+    }
+
+    /** Sets whether commands may run if this machine cannot isolate them. By default, they may not. */
+    public void allowUncontained(boolean isAllowed) {
+        isOptional = isAllowed;
     }
 
     /**
      * Returns the launcher with the best isolation that works on this machine. The first call blocks while it probes
      * for namespace support.
+     *
+     * @throws IOException if there are no namespaces, unless that is {@linkplain #allowUncontained allowed}
      */
     public Launcher launcher() throws IOException, InterruptedException {
         lock.lockInterruptibly();
@@ -112,6 +127,10 @@ public final class Containment {
                 known = probe();
                 launcher = known;
                 limitation().ifPresent(text -> LOG.warn("{}", text));
+                refusal().ifPresent(text -> LOG.error("this node {}", text));
+            }
+            if (refusal().isPresent()) {
+                throw new IOException("it can't contain jobs, and 'uncontained' is not set (" + known.failure() + ")");
             }
             return new Launcher(known.unshare(), known.failure(), known.hasNamespaces() ? hidden() : List.of());
         } finally {
@@ -119,13 +138,28 @@ public final class Containment {
         }
     }
 
-    /** Returns a warning if probing has shown that this node cannot isolate jobs. Does not block. */
+    /** Returns the reason why no command may run, if probing has shown that there are no namespaces. Does not block. */
+    public Optional<String> refusal() {
+        return failure()
+                .filter(why -> !isOptional)
+                .map(why -> "runs no jobs, because they can't get namespaces (" + why
+                        + "), and could read this node's secrets. Allow namespaces ('Containment' in docs/guide/scheduler.md),"
+                        + " or set 'uncontained = true' in the scheduler's configuration");
+    }
+
+    /** Returns a warning if commands run although this node cannot isolate them. Does not block. */
     public Optional<String> limitation() {
-        return Optional.ofNullable(launcher)
-                .filter(known -> !known.hasNamespaces())
-                .map(known -> "jobs are not contained, because they can't get namespaces (" + known.failure()
+        return failure()
+                .filter(why -> isOptional)
+                .map(why -> "jobs are not contained, because they can't get namespaces (" + why
                         + "). They can read this node's secrets and other jobs' files, and a process that starts a session can outlive its job."
                         + " See 'Containment' in docs/guide/scheduler.md");
+    }
+
+    private Optional<String> failure() {
+        return Optional.ofNullable(launcher)
+                .filter(known -> !known.hasNamespaces())
+                .map(Launcher::failure);
     }
 
     private Launcher probe() throws IOException, InterruptedException {
@@ -134,7 +168,7 @@ public final class Containment {
         // other namespaces.
         for (List<String> more : List.of(List.<String>of(), USER_NAMESPACE)) {
             Launcher tried = new Launcher(
-                    Stream.concat(NAMESPACES.stream(), more.stream()).toList(), "", List.of());
+                    Stream.concat(namespaces.stream(), more.stream()).toList(), "", List.of());
             Path scratch = Files.createTempDirectory(Files.createDirectories(folder), "probe-");
             try {
                 Process guard = tried.guard(scratch, scratch, "", List.of("true"))

@@ -60,7 +60,7 @@ class AbsenceTest {
     }
 
     private Scheduler open(String name, int slots, Duration absence) throws IOException {
-        Capacity capacity = new Capacity(slots, true, 50, 0, 0, absence);
+        Capacity capacity = new Capacity(slots, true, true, 50, 0, 0, absence);
         schedulers.put(name, new GroupScheduler(consort.group(name), folder.resolve(name), Set::of, capacity));
         return schedulers.get(name).api();
     }
@@ -204,7 +204,7 @@ class AbsenceTest {
     @Test
     void job_marked_as_lost_gets_its_result_files_when_its_member_rejoins() throws Exception {
         Scheduler scheduler = open(Duration.ofMillis(100));
-        schedulers.get("a").resize(new Capacity(1, true, 50, 0, 0, Duration.ofHours(1)));
+        schedulers.get("a").resize(new Capacity(1, true, true, 50, 0, 0, Duration.ofHours(1)));
         get(scheduler.submit(
                 JobSpec.shell("echo 42 >answer; " + waitForGo()).id("long").at(JobTarget.member("a"))));
         exclude("a");

@@ -85,7 +85,7 @@ class JobFilesTest {
     @Test
     void job_input_is_rejected_if_it_is_too_large_links_to_outside_or_cannot_be_stored_twice() throws Exception {
         JobSpec spec = JobSpec.of("true");
-        members.scheduler(2).resize(new Capacity(0, true, 50, 0, 1000, Duration.ZERO));
+        members.scheduler(2).resize(new Capacity(0, true, true, 50, 0, 1000, Duration.ZERO));
         assertTrue(refusal(() -> members.submit(2, spec, input)).detail().contains("larger than the 1000 bytes"));
 
         members.scheduler(1).resize(FULL_DISK);

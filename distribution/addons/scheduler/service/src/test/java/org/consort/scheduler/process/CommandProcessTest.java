@@ -52,8 +52,45 @@ class CommandProcessTest {
     void probe() throws Exception {
         Path secret = Files.writeString(folder.resolve("secret"), "outside the home");
         Files.writeString(Files.createDirectory(folder.resolve("home")).resolve("token"), "in the home");
-        contained = new Containment(folder, () -> Set.of(folder.resolve("home"), secret, folder.resolve("none")))
-                .launcher();
+        Containment containment =
+                new Containment(folder, () -> Set.of(folder.resolve("home"), secret, folder.resolve("none")));
+        containment.allowUncontained(true);
+        contained = containment.launcher();
+    }
+
+    @Test
+    void without_namespaces_a_command_runs_only_if_that_is_allowed() throws Exception {
+        Containment containment = new Containment(folder, Set::of, List.of("false"));
+
+        assertThrows(IOException.class, containment::launcher);
+        assertThrows(IOException.class, () -> containment.obstacle(JobSpec.of("true")));
+        assertTrue(containment.refusal().orElseThrow().contains("uncontained = true"));
+
+        containment.allowUncontained(true);
+        assertEquals(
+                OptionalInt.of(0),
+                end(start(JobSpec.of("true"), containment.launcher())).exitCode());
+        assertEquals(Optional.empty(), containment.refusal());
+        assertTrue(containment.limitation().isPresent());
+    }
+
+    @Test
+    void script_with_windows_line_endings_is_named_as_the_cause() throws Exception {
+        assertTrue(Files.writeString(folder.resolve("run"), "#!/bin/sh\r\necho hello\r\n")
+                .toFile()
+                .setExecutable(true));
+        Files.writeString(folder.resolve("run.sh"), "echo hello\r\n");
+        Files.writeString(folder.resolve("clean.sh"), "exit 1\n");
+
+        for (JobSpec spec :
+                List.of(JobSpec.of("./run"), JobSpec.shell("true; ./run now"), JobSpec.of("sh", "run.sh"))) {
+            String why = end(start(spec.directory(folder.toString()), PLAIN)).why();
+            assertTrue(why.matches("the script '.*run.*' has Windows line endings.*"), why);
+        }
+        for (JobSpec spec : List.of(JobSpec.of("cat", "run"), JobSpec.of("sh", "clean.sh"))) {
+            assertEquals(
+                    "", end(start(spec.directory(folder.toString()), PLAIN)).why());
+        }
     }
 
     private Containment.Launcher launcher(boolean hasNamespaces) {
