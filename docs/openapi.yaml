@@ -1457,7 +1457,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: A token from the node's credentials file
+      description: A token from the node's credentials file. By default, only the node's own user can omit it
   parameters:
     group:
       name: group

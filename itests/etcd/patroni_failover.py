@@ -90,6 +90,9 @@ def run(folder):
     folder.chmod(0o755)
     committed, stop = [], threading.Event()
     with Consort(folder) as consort:
+        # Patroni runs as another user than the nodes.
+        for configuration in consort.folder.glob("*/etc/org.consort.etcd.cfg"):
+            configuration.write_text(configuration.read_text() + "anonymous = true\n")
         nodes = [Patroni(folder, number, consort.endpoints) for number in NODES]
         writer = threading.Thread(target=insert, args=(committed, stop))
         try:

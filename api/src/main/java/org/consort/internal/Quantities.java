@@ -39,8 +39,8 @@ public enum Quantities {
     }
 
     /**
-     * Returns the milliseconds or bytes that a text such as {@code 1.5s} stands for, or empty if it is not a number with
-     * one of the units.
+     * Returns the milliseconds or bytes that a text such as {@code 1.5s} stands for, or empty if it is not a number
+     * with one of the units.
      *
      * @throws ArithmeticException if the result is not a whole number, or too large
      */

@@ -135,8 +135,8 @@ public final class Settings {
                 + unit.map(known -> ", or in that range " + known.quantities().form())
                         .orElse("");
         try {
-            long number = unit.flatMap(known -> known.convert(value.strip()))
-                    .orElseGet(() -> Long.parseLong(value.strip()));
+            long number =
+                    unit.flatMap(known -> known.convert(value.strip())).orElseGet(() -> Long.parseLong(value.strip()));
             if (number >= least && number <= most) {
                 return number;
             }
@@ -189,7 +189,8 @@ public final class Settings {
 
     private static String nearest(String name, List<String> known) {
         return known.stream()
-                .min(Comparator.comparingInt(candidate -> NameSuggestions.distance(name.toLowerCase(Locale.ROOT), candidate)))
+                .min(Comparator.comparingInt(
+                        candidate -> NameSuggestions.distance(name.toLowerCase(Locale.ROOT), candidate)))
                 .orElse("none");
     }
 

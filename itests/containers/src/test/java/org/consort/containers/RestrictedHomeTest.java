@@ -100,17 +100,25 @@ class RestrictedHomeTest {
     }
 
     @Test
-    void other_users_of_the_machine_do_not_see_the_commands_and_the_output_of_jobs() throws Exception {
+    void other_users_of_the_machine_reach_neither_the_data_nor_the_stack_nor_the_jobs() throws Exception {
         assertTrue(isRoot(), "only root can be another user");
         runJob("confidential");
         for (String words : List.of("job show j", "job output j")) {
             String command = "dist/bin/consort " + words + " --at 127.0.0.1:" + port;
-            as(user(OTHER_USER), command).expect(1).prints("can contain secrets");
+            as(user(OTHER_USER), command).expect(1).prints("own user");
             as(user(NOBODY), command).expect(0).prints("confidential");
         }
-        as(user(OTHER_USER), "dist/bin/consort job list --at 127.0.0.1:" + port)
+        as(user(OTHER_USER), "dist/bin/consort stack set quorum --at 127.0.0.1:" + port)
                 .expect(1)
-                .prints("can contain secrets");
+                .prints("token");
+        as(user(OTHER_USER), "dist/bin/consort db create t --home größe").prints("belongs to another user");
+        String curl = "curl -s --noproxy '*' -o /dev/null -w 'status %{http_code}' http://127.0.0.1:" + port;
+        for (String path : List.of("/", "/v1/groups/test/tables", "/v1/groups/test/events")) {
+            as(user(OTHER_USER), curl + path).prints("status 401");
+        }
+        for (String path : List.of("/metrics", "/health/live")) {
+            as(user(OTHER_USER), curl + path).prints("status 200");
+        }
         for (String own : List.of("log", "data")) {
             as(user(OTHER_USER), "ls größe/" + own).prints("Permission denied");
         }

@@ -7,10 +7,11 @@ import java.time.Instant;
  *
  * @param token the client's token; empty if it sent none
  * @param commonName the common name in the client's verified certificate; empty if it has no certificate
+ * @param isTrusted whether the client has all permissions as long as nobody has to log in
  * @param shownAt the time at which the call began. Expiry is checked against this time, so a token does not expire
  *     during a call
  */
-record Credentials(String token, String commonName, Instant shownAt) {
+record Credentials(String token, String commonName, boolean isTrusted, Instant shownAt) {
 
     private static final String BEARER = "Bearer ";
 

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.consort.Group;
+import org.consort.internal.ClientConnection;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.Settings;
@@ -65,7 +66,7 @@ public final class EtcdComponent {
                 .orElseThrow(() -> new IllegalArgumentException(
                         EtcdSettings.PID + ": this node is not in group '" + name + "': set 'group' to one of "
                                 + groups.stream().map(Group::name).toList()));
-        this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin));
+        this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::isOwn);
         this.grpcLog = GrpcLog.redirect(
                 text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
     }

@@ -12,12 +12,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.NotExecutedException;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
+import org.consort.internal.ClientConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +75,8 @@ public final class EtcdServer implements AutoCloseable {
     private String lastWarning = "";
     private int secondsWithoutMajority;
 
-    private EtcdServer(Store store, EtcdSettings settings, Threads threads) throws IOException {
+    private EtcdServer(Store store, EtcdSettings settings, Threads threads, Predicate<ClientConnection> isOwn)
+            throws IOException {
         this.group = store.group();
         this.threads = threads;
         settings.tls()
@@ -82,8 +85,11 @@ public final class EtcdServer implements AutoCloseable {
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         this.routes = new Routes(store, settings, cluster, threads);
         this.port = new PortSharing(
-                settings.tls(),
-                settings.limits(),
+                settings,
+                // The system's answer takes milliseconds, so it is not asked on the event loop.
+                client -> settings.isPrivate()
+                        ? CompletableFuture.supplyAsync(() -> isOwn.test(client), threads.readers())
+                        : CompletableFuture.completedFuture(true),
                 routes::hasPermittedCall,
                 store::isJoining,
                 channel -> JsonGateway.install(channel, routes, store));
@@ -126,19 +132,25 @@ public final class EtcdServer implements AutoCloseable {
      */
     public static EtcdServer start(Group group, Map<String, String> settings) throws IOException {
         return start(
-                group, EtcdSettings.of(Map.copyOf(settings), Path.of("")), CompletableFuture.completedFuture(group));
+                group,
+                EtcdSettings.of(Map.copyOf(settings), Path.of("")),
+                CompletableFuture.completedFuture(group),
+                ClientConnection::isOwn);
     }
 
     /**
      * Opens the port, with settings that are already parsed.
      *
      * @param stackChosen a future that completes when the group's stack has been chosen; writes wait for it
+     * @param isOwn asks the system whether a client runs as this node's user
      */
-    static EtcdServer start(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) throws IOException {
+    static EtcdServer start(
+            Group group, EtcdSettings settings, CompletableFuture<?> stackChosen, Predicate<ClientConnection> isOwn)
+            throws IOException {
         Store store = new Store(group, settings, stackChosen);
         Threads threads = Threads.start();
         try {
-            return new EtcdServer(store, settings, threads);
+            return new EtcdServer(store, settings, threads, isOwn);
         } catch (IOException e) {
             threads.stop();
             throw new IOException(EtcdSettings.PID + ": cannot listen on "

@@ -17,6 +17,7 @@ import org.consort.spi.Settings;
  * @param advertise the client URL that this server advertises; empty to derive it from the address
  * @param credentials the path of Consort's token file
  * @param isRestricted whether only clients with a token or a certificate may connect
+ * @param isAnonymous whether every client may use the keys without a login, unless etcd's own users are enabled
  */
 record EtcdSettings(
         String table,
@@ -24,6 +25,7 @@ record EtcdSettings(
         Optional<String> advertise,
         Optional<Path> credentials,
         boolean isRestricted,
+        boolean isAnonymous,
         Optional<TlsFiles> tls,
         Limits limits,
         Duration progressInterval) {
@@ -72,6 +74,7 @@ record EtcdSettings(
                 Optional.ofNullable(values.get("advertise")),
                 file.apply("credentials"),
                 values.containsKey("credentials") || values.containsKey("tls.ca"),
+                given.flag("anonymous", false),
                 tls(file.apply("tls.certificate"), file.apply("tls.key"), file.apply("tls.ca")),
                 new Limits(
                         (int) given.number("connections.limit", 4096, 1, Integer.MAX_VALUE),
@@ -83,11 +86,16 @@ record EtcdSettings(
                                 << 20,
                         (int) given.number("transaction.limit", 128, 1, 1024)),
                 Duration.ofMillis(given.number("watch.progress.ms", 600_000, 100, 86_400_000)));
-        settings.check(given.flag("anonymous", false));
+        settings.check();
         return settings;
     }
 
-    private void check(boolean isOpenOnPurpose) {
+    /** Returns true if the settings admit only this node's own user without a login. */
+    boolean isPrivate() {
+        return !isRestricted && !isAnonymous;
+    }
+
+    private void check() {
         refuseIf(!table.matches("[A-Za-z0-9._-]{1,64}"), "'table' must have 1 to 64 letters, digits, '.', '_' or '-'");
         refuseIf(
                 table.matches("(etcd|objects|scheduler)\\..*"),
@@ -103,7 +111,7 @@ record EtcdSettings(
                 "clients can't connect to '" + address.getHostString()
                         + "': set 'advertise' to this node's URL, such as http://node1:2379");
         refuseIf(
-                !address.getAddress().isLoopbackAddress() && !isRestricted && !isOpenOnPurpose,
+                !address.getAddress().isLoopbackAddress() && isPrivate(),
                 "on '" + address.getHostString()
                         + "', anyone who can reach this machine could change the keys. Set 'credentials' or 'tls.ca'."
                         + " If you have enabled etcd's own authentication, or trust the network, set 'anonymous = true'");

@@ -73,13 +73,10 @@ final class GrpcMethods extends HandlerRegistry {
             String token =
                     Objects.requireNonNullElse(headers.get(TOKEN), Objects.toString(headers.get(AUTHORIZATION), ""));
             String commonName = port.commonName(call.getAttributes());
-            Credentials credentials = new Credentials(token, commonName, Instant.now());
-            return new GrpcCall<>(
-                            call,
-                            parser,
-                            port.streams().starting(),
-                            credentials,
-                            "true".equals(headers.get(HAS_LEADER)))
+            StreamCounter.Usage usage = port.streams().starting();
+            Credentials credentials =
+                    new Credentials(token, commonName, PortSharing.isTrusted(usage.channel()), Instant.now());
+            return new GrpcCall<>(call, parser, usage, credentials, "true".equals(headers.get(HAS_LEADER)))
                     .start(routes, route);
         });
     }

@@ -81,8 +81,11 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
             context.close();
             return;
         }
-        Credentials credentials =
-                new Credentials(request.headers().get(HttpHeaderNames.AUTHORIZATION, ""), "", Instant.now());
+        Credentials credentials = new Credentials(
+                request.headers().get(HttpHeaderNames.AUTHORIZATION, ""),
+                "",
+                PortSharing.isTrusted(context.channel()),
+                Instant.now());
         JsonCall call = new JsonCall(
                 context.channel(), credentials, "true".equals(request.headers().get("Grpc-Metadata-hasleader")));
         current = call;

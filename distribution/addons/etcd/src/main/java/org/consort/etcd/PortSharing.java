@@ -12,8 +12,10 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.SocketAddress;
 import java.util.Arrays;
@@ -23,17 +25,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.consort.internal.ClientConnection;
 
 /**
  * Serves gRPC and JSON on one port. It intercepts each new connection on gRPC's server socket, terminates TLS, and
@@ -47,7 +52,10 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
 
     private static final long FIRST_BYTES_SECONDS = 10;
 
+    private static final AttributeKey<Boolean> IS_TRUSTED = AttributeKey.valueOf("consort.etcd.trusted");
+
     private final Optional<TlsFiles> tls;
+    private final Function<ClientConnection, CompletableFuture<Boolean>> trust;
     private final int limit;
     private final BufferLimit buffers;
     private final StreamCounter streams = new StreamCounter();
@@ -61,19 +69,21 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     /**
      * Creates the handler for the server socket.
      *
+     * @param trust decides, once for each connection, whether its client {@linkplain Credentials#isTrusted is trusted}
      * @param hasPermissions tests whether the connection from an address has a call whose client has permissions
      * @param isJoining returns true while the node is joining, during which new gRPC connections have to wait
      * @param json adds the handlers for HTTP/1.1 to a connection
      */
     PortSharing(
-            Optional<TlsFiles> tls,
-            EtcdSettings.Limits limits,
+            EtcdSettings settings,
+            Function<ClientConnection, CompletableFuture<Boolean>> trust,
             Predicate<SocketAddress> hasPermissions,
             BooleanSupplier isJoining,
             Consumer<Channel> json) {
-        this.tls = tls;
-        this.limit = limits.connections();
-        this.buffers = new BufferLimit(limits.bufferBytes(), hasPermissions, this::warn);
+        this.tls = settings.tls();
+        this.trust = trust;
+        this.limit = settings.limits().connections();
+        this.buffers = new BufferLimit(settings.limits().bufferBytes(), hasPermissions, this::warn);
         this.isJoining = isJoining;
         this.json = json;
     }
@@ -115,6 +125,11 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
         if (!server.isOpen() && connections.isEmpty()) {
             closed.countDown();
         }
+    }
+
+    /** Returns true if the client of a connection {@linkplain Credentials#isTrusted is trusted}. */
+    static boolean isTrusted(Channel connection) {
+        return Boolean.TRUE.equals(connection.attr(IS_TRUSTED).get());
     }
 
     StreamCounter streams() {
@@ -194,8 +209,27 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
             bytes.release();
             if (received.readableBytes() >= Integer.BYTES
                     && context.channel().config().isAutoRead()) {
-                handOverWhenJoined(context);
+                identify(context);
             }
+        }
+
+        /** Stops reading until it is known whether the client is trusted, and then hands the connection over. */
+        private void identify(ChannelHandlerContext context) {
+            SocketChannel channel = (SocketChannel) context.channel();
+            channel.config().setAutoRead(false);
+            trust.apply(new ClientConnection(channel.localAddress(), channel.remoteAddress()))
+                    .thenAcceptAsync(
+                            isTrusted -> {
+                                channel.attr(IS_TRUSTED).set(isTrusted);
+                                handOverWhenJoined(context);
+                            },
+                            channel.eventLoop())
+                    .exceptionallyAsync(
+                            failure -> {
+                                exceptionCaught(context, failure);
+                                return null;
+                            },
+                            channel.eventLoop());
         }
 
         /**

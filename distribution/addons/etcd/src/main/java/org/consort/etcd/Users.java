@@ -24,6 +24,7 @@ import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.etcd.proto.Permission;
 import org.consort.etcd.proto.StoredAuth;
+import org.consort.internal.ClientConnection;
 import org.consort.internal.TokenFile;
 
 /** The users and roles at one revision. Thread-safe. */
@@ -101,11 +102,20 @@ final class Users {
     }
 
     /**
-     * Returns the permissions of a client. Throws an etcd error if authentication is required and the client is not
-     * authenticated.
+     * Returns the permissions of a client. Throws an etcd error if the client is not authenticated, unless it is
+     * trusted and nobody has to log in.
      */
     Access access(Credentials credentials) {
         if (!isEnforced()) {
+            if (!credentials.isTrusted()) {
+                throw EtcdError.own(
+                        Status.PERMISSION_DENIED,
+                        (ClientConnection.isOwnerVisible()
+                                        ? "without a login, only the node's own user may use the keys"
+                                        : "this system does not show which user a client runs as")
+                                + ". Set 'credentials' in the configuration " + EtcdSettings.PID
+                                + " and log in with a token, or set 'anonymous = true' to admit everyone");
+            }
             return Access.ROOT;
         }
         if (credentials.token().isEmpty()) {

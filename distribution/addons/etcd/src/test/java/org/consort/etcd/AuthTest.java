@@ -206,7 +206,7 @@ class AuthTest extends ThreeServers {
         // paused.
         CompletableFuture<Long> revocation = database().put(Store.AUTH, Key.of("etcd"), revoked);
         CompletableFuture<PutResponse> write = store.write(
-                new Credentials(token, "", Instant.now()),
+                new Credentials(token, "", false, Instant.now()),
                 plan -> plan.put(putOf("b", "v").build()));
         consort.resume("b");
         consort.resume("c");
@@ -223,10 +223,10 @@ class AuthTest extends ThreeServers {
     void token_is_invalid_if_expired_or_forged_or_after_a_password_change() {
         Users users = new Users(Key.of("etcd"), database().get(Store.AUTH, Key.of("etcd")), Optional.empty());
         Instant late = Instant.now().plus(Users.TOKEN_LIFETIME).plusSeconds(1);
-        assertFails(EtcdError.INVALID_TOKEN, () -> users.access(new Credentials(token, "", late)));
+        assertFails(EtcdError.INVALID_TOKEN, () -> users.access(new Credentials(token, "", false, late)));
         assertFails(
                 EtcdError.INVALID_TOKEN,
-                () -> users.access(new Credentials(token.replaceFirst("^\\w+", "cm9vdA"), "", Instant.now())));
+                () -> users.access(new Credentials(token.replaceFirst("^\\w+", "cm9vdA"), "", false, Instant.now())));
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "u", "wrong"));
         assertFails(EtcdError.AUTH_FAILED, () -> logIn(b, "nobody", ""));
 

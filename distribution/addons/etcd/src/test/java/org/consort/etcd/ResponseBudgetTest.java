@@ -87,7 +87,7 @@ class ResponseBudgetTest {
     }
 
     private Call request(EmbeddedChannel channel, long bytes) {
-        Call call = new JsonCall(channel, new Credentials("", "", Instant.EPOCH), false);
+        Call call = new JsonCall(channel, new Credentials("", "", false, Instant.EPOCH), false);
         if (budget.holdOrWait(call, bytes, () -> admitted.add(call))) {
             admitted.add(call);
         }

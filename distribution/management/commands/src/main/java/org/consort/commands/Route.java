@@ -9,8 +9,8 @@ import org.consort.spi.access.Role;
 
 /**
  * An operation of a node, with its access rule. The node checks the client's token and role before it calls the
- * handler. If the server listens on a loopback address and has no credentials, clients without a token are admitted
- * too, unless the handler calls {@link ApiRequest#requireToken}.
+ * handler. If the server listens on a loopback address and has no credentials, the node's own user is admitted without
+ * a token too, unless the handler calls {@link ApiRequest#requireToken}.
  *
  * @param method the HTTP method
  * @param path the path, with variables in braces: {@code /v1/groups/{group}/view}

@@ -17,6 +17,7 @@ import java.util.function.Consumer;
 import org.consort.commands.ApiResponse;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
+import org.consort.internal.ClientConnection;
 import org.consort.internal.TokenFile;
 import org.consort.spi.access.Role;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ import org.osgi.service.servlet.whiteboard.Preprocessor;
  * must not reach the groups. So the filter refuses requests that come from pages of other servers (cross-site request
  * forgery) and, where no credentials are required, requests to a host name that is not this server's (DNS rebinding).
  * The filter also forbids other sites to show this server's pages in frames, which could hide what the user clicks on
- * (clickjacking). ADR 35 specifies which clients need a token.
+ * (clickjacking). Without a token, only this node's own user gets more than the health probes and the metrics (ADR 35).
  */
 final class AccessFilter implements Preprocessor {
 
@@ -37,6 +38,9 @@ final class AccessFilter implements Preprocessor {
      * for a pod. The responses contain no member names.
      */
     private static final Set<String> OPEN = Set.of("/health/live", "/health/ready", "/health/healthy");
+
+    /** The path that every user of the machine may read, unless credentials are configured. */
+    private static final String METRICS = "/metrics";
 
     private static final Set<String> READING = Set.of("GET", "HEAD", "OPTIONS");
 
@@ -50,9 +54,8 @@ final class AccessFilter implements Preprocessor {
     private final Consumer<ServletRequest> admitted;
 
     /**
-     * Creates a filter that requires a token for all requests only if {@code credentials} is configured. Otherwise the
-     * filter still recognises tokens, because some requests always require a token: see
-     * {@link Refusals#unauthenticated}.
+     * Creates a filter that requires a token for all requests only if {@code credentials} is configured. Otherwise,
+     * this node's own user needs a token only for some requests: see {@link Refusals#unauthenticated}.
      */
     AccessFilter(HttpSettings settings, TokenFile tokens, AuditLog audit, Consumer<ServletRequest> admitted) {
         names.add(settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host());
@@ -112,6 +115,11 @@ final class AccessFilter implements Preprocessor {
         if (client.isEmpty()) {
             if (requiresToken) {
                 throw Refusals.unauthenticated("");
+            } else if (!request.getRequestURI().equals(METRICS) && !ConnectionOwner.isOwn(request)) {
+                throw Refusals.unauthenticated((ClientConnection.isOwnerVisible()
+                                ? "only the node's own user needs no token, and only without a proxy"
+                                : "this system does not show which user a client runs as")
+                        + ". The tokens are in the file http-tokens in the node's data directory: ");
             }
             return request;
         }

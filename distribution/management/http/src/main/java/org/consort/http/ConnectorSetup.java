@@ -9,7 +9,7 @@ import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
  * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link LockingConnectionFactory},
- * and the {@link HttpListener}, which answers 503 while the server starts or stops.
+ * the {@link ConnectionOwner} and the {@link HttpListener}, which answers 503 while the server starts or stops.
  *
  * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory
  * takes the existing connector from the server, and returns it with the additions.
@@ -33,6 +33,7 @@ final class ConnectorSetup implements ConnectorFactory {
         HttpConfiguration http =
                 connector.getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration();
         http.addCustomizer(listener);
+        http.addCustomizer(ConnectionOwner::attach);
         limit.install(connector);
         AcceptedSockets.install(connector);
         server.removeConnector(connector);

@@ -14,6 +14,7 @@ import org.consort.commands.Json;
 import org.consort.commands.PendingBody;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
+import org.consort.internal.ClientConnection;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,7 +42,7 @@ final class Exchange {
     Exchange(AsyncContext async, Exchanges all) {
         this.async = async;
         this.response = (HttpServletResponse) async.getResponse();
-        this.client = ClientConnection.of(async.getRequest());
+        this.client = HttpCaller.connectionOf(async.getRequest());
         this.all = all;
         this.isRead = List.of("GET", "HEAD").contains(((HttpServletRequest) async.getRequest()).getMethod());
         this.requestMemory = new BodyMemory(all.requestMemory);

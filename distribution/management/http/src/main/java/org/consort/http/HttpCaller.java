@@ -1,15 +1,28 @@
 package org.consort.http;
 
+import jakarta.servlet.ServletRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.consort.commands.Caller;
+import org.consort.internal.ClientConnection;
 import org.consort.spi.access.Role;
 
 /** A client whose request has passed the {@link AccessFilter}. */
 record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Exchanges exchanges) implements Caller {
+
+    /**
+     * Returns the connection on which a request has arrived. The server does not read from it while it processes the
+     * request, so the server does not notice by itself if the client disconnects.
+     */
+    static ClientConnection connectionOf(ServletRequest request) {
+        return new ClientConnection(
+                new InetSocketAddress(request.getLocalAddr(), request.getLocalPort()),
+                new InetSocketAddress(request.getRemoteAddr(), request.getRemotePort()));
+    }
 
     @Override
     public boolean isAuthenticated() {
@@ -23,9 +36,7 @@ record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Ex
 
     @Override
     public boolean isOwn() {
-        return !isAuthenticated()
-                && request.getHeader("X-Forwarded-For") == null
-                && ClientConnection.of(request).isOwn();
+        return !isAuthenticated() && ConnectionOwner.isOwn(request);
     }
 
     /** Browsers send an {@code Origin} header with every request that may change something. */
@@ -36,7 +47,7 @@ record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Ex
 
     @Override
     public boolean isAbandoned() {
-        return exchanges.isStopping() || ClientConnection.of(request).isClosed();
+        return exchanges.isStopping() || connectionOf(request).isClosed();
     }
 
     @Override

@@ -101,7 +101,7 @@ record HttpSettings(
         try {
             if (credentials.isEmpty() && !InetAddress.getByName(host).isLoopbackAddress()) {
                 throw new IllegalArgumentException(
-                        OWNER + ": on '" + host + "', anyone who can reach this machine could change its groups."
+                        OWNER + ": on '" + host + "', clients on other machines need a token."
                                 + " Set 'credentials' to a file of NAME = TOKEN lines that only its owner can read, or set 'host' to 127.0.0.1");
             }
         } catch (UnknownHostException e) {

@@ -112,7 +112,7 @@ public final class Server {
         } catch (IOException | RuntimeException e) {
             // If activation fails, close() is never called, and the services registered here would take precedence over
             // those of the next instance.
-            registrations.forEach(ServiceRegistration::unregister);
+            unregister();
             throw e;
         }
     }
@@ -124,7 +124,14 @@ public final class Server {
             servlet.close();
             listener.close();
         } finally {
-            registrations.forEach(ServiceRegistration::unregister);
+            unregister();
+        }
+    }
+
+    /** Unregisters the services in reverse order, so that the servlet never runs without its filter. */
+    private void unregister() {
+        while (!registrations.isEmpty()) {
+            registrations.remove(registrations.size() - 1).unregister();
         }
     }
 }

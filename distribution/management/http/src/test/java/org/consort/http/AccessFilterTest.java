@@ -46,6 +46,9 @@ class AccessFilterTest {
     /** The audit log, which counts the requests that were denied access. */
     private final AuditLog audit = new AuditLog();
 
+    /** Tells the filter whether the client runs as this node's user. */
+    private ConnectionOwner owner = new ConnectionOwner(() -> true);
+
     /** The roles that the filter reports to the servlets. */
     private final List<String> roles = new ArrayList<>();
 
@@ -57,6 +60,7 @@ class AccessFilterTest {
         AtomicInteger status = new AtomicInteger(-1);
         InvocationHandler request = (proxy, asked, arguments) -> switch (asked.getName()) {
             case "getHeader" -> headers.get(String.valueOf(arguments[0]));
+            case "getAttribute" -> owner;
             case "getMethod" -> method;
             case "getContentLengthLong" -> -1L;
             case "setAttribute" -> users.add(String.valueOf(arguments[1]));
@@ -129,6 +133,44 @@ class AccessFilterTest {
         assertEquals(Problem.FORBIDDEN, ask(filter, "POST", Map.of("Host", "localhost:1", "Origin", "null")));
         assertEquals(
                 Problem.FORBIDDEN, ask(filter, "POST", Map.of("Host", "localhost:1", "Sec-Fetch-Site", "cross-site")));
+    }
+
+    @Test
+    void another_user_gets_only_health_and_metrics_without_a_token() throws Exception {
+        AccessFilter filter = open(Map.of());
+        owner = new ConnectionOwner(() -> false);
+
+        for (String path : List.of("/v1/groups", "/", "/console/app.js", "/own-page", "/metrics/../v1/groups")) {
+            assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", Map.of("Host", "localhost", PATH, path)), path);
+        }
+        assertEquals(
+                Problem.UNAUTHORIZED, ask(filter, "PUT", Map.of("Host", "localhost", "Authorization", "Bearer x")));
+        assertEquals(PASSED, ask(filter, "PUT", Map.of("Host", "localhost", "Authorization", "Bearer " + TOKEN)));
+        for (String path : List.of("/metrics", "/health/ready")) {
+            assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "localhost", PATH, path)), path);
+        }
+    }
+
+    @Test
+    void proxy_of_the_nodes_own_user_does_not_admit_its_clients() throws Exception {
+        AccessFilter filter = open(Map.of());
+
+        for (String header : List.of("X-Forwarded-For", "Forwarded")) {
+            assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", Map.of("Host", "localhost", header, "any")), header);
+        }
+    }
+
+    @Test
+    void system_is_asked_once_for_each_connection_and_only_for_requests_without_a_token() throws Exception {
+        AccessFilter filter = open(Map.of());
+        AtomicInteger questions = new AtomicInteger();
+        owner = new ConnectionOwner(() -> questions.incrementAndGet() > 0);
+
+        assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "localhost", "Authorization", "Bearer " + TOKEN)));
+        assertEquals(0, questions.get());
+        assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "localhost")));
+        assertEquals(PASSED, ask(filter, "PUT", Map.of("Host", "localhost")));
+        assertEquals(1, questions.get());
     }
 
     @Test

@@ -4,11 +4,18 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.internal.ClientConnection;
 import org.consort.launcher.client.ApiClient;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.sandbox.FrontEnd;
@@ -19,17 +26,20 @@ import org.consort.launcher.sandbox.SandboxMember;
  * Makes a sandbox serve etcd clients, for {@code consort etcd}.
  *
  * @param ports the etcd port of each member
+ * @param folder the folder of the members' homes
  */
-record EtcdPorts(List<Integer> ports) implements FrontEnd {
+record EtcdPorts(List<Integer> ports, Path folder) implements FrontEnd {
 
     private static final String FILE = "org.consort.etcd";
     private static final String DEFAULT_PORTS = "2379,22379,32379";
+    private static final String TOKENS = "etcd-tokens";
+    private static final int TOKEN_BYTES = 32;
 
     /**
      * Returns the ports from the option {@code --ports} if it is given, otherwise the ports of the existing members, or
      * the default ports if there are no members yet.
      */
-    static EtcdPorts of(Optional<String> option, List<SandboxMember> existing) throws IOException {
+    static EtcdPorts of(Optional<String> option, Path folder, List<SandboxMember> existing) throws IOException {
         List<String> known = new ArrayList<>();
         for (SandboxMember member : existing) {
             known.add(Optional.ofNullable(member.etc().read(FILE).get("port"))
@@ -51,7 +61,7 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
             throw new IllegalArgumentException("these nodes already have the ports " + String.join(",", known)
                     + ": omit --ports, or choose another --folder");
         }
-        return new EtcdPorts(words.stream().map(Integer::valueOf).toList());
+        return new EtcdPorts(words.stream().map(Integer::valueOf).toList(), folder);
     }
 
     /**
@@ -114,6 +124,25 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
                                 "static.members",
                                 names));
         member.etc().set(FILE, Map.of("port", String.valueOf(ports.get(members.indexOf(member)))));
+        if (!ClientConnection.isOwnerVisible()) {
+            giveToken(member, members.get(0));
+        }
+    }
+
+    /** Gives a member the first member's token, for systems on which even the node's own user has to log in. */
+    private static void giveToken(SandboxMember member, SandboxMember first) throws IOException {
+        if (member.equals(first)) {
+            byte[] token = new byte[TOKEN_BYTES];
+            new SecureRandom().nextBytes(token);
+            Files.writeString(
+                    Files.createFile(
+                            member.home().resolve(TOKENS),
+                            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))),
+                    "first = " + HexFormat.of().formatHex(token) + "\n");
+        } else {
+            Files.copy(first.home().resolve(TOKENS), member.home().resolve(TOKENS), StandardCopyOption.COPY_ATTRIBUTES);
+        }
+        member.etc().set(FILE, Map.of("credentials", TOKENS));
     }
 
     /** Waits until every node answers linearizable reads. */
@@ -140,8 +169,10 @@ record EtcdPorts(List<Integer> ports) implements FrontEnd {
     public List<String> examples() {
         String endpoints =
                 String.join(",", ports.stream().map(port -> "127.0.0.1:" + port).toList());
+        Path tokens = folder.resolve("a").resolve(TOKENS);
         return List.of(
-                "export ETCDCTL_ENDPOINTS=" + endpoints,
+                "export ETCDCTL_ENDPOINTS=" + endpoints
+                        + (Files.exists(tokens) ? " ETCDCTL_USER=me:$(sed 's/.* //' '" + tokens + "')" : ""),
                 "etcdctl put greeting hello",
                 "etcdctl get greeting",
                 "etcdctl endpoint status -w table");

@@ -22,7 +22,12 @@ public final class EtcdTool implements Tool {
     @Override
     public int run(Path base, List<String> words) throws IOException {
         CommandLine line = new CommandLine(usage(), words);
-        return new Sandbox(base, "etcd", line, Optional.of(members -> EtcdPorts.of(line.value("--ports"), members)))
+        Path folder = Path.of(line.value("--folder").orElse("etcd"));
+        return new Sandbox(
+                        base,
+                        "etcd",
+                        line,
+                        Optional.of(members -> EtcdPorts.of(line.value("--ports"), folder, members)))
                 .run();
     }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Collectors;
 import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
 import org.consort.commands.Json;
+import org.consort.internal.ClientConnection;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
@@ -76,9 +77,11 @@ record Lifecycle(Path base, Path home) {
         // Take the address from the log, not from the configuration, because another process may be using the
         // configured port.
         for (String address : findInLog(logged, ".* http=(http.*/)v1/groups", "$1")) {
-            String tokens = new EtcFolder(home).read("org.consort.http").get("credentials");
+            String tokens = new EtcFolder(home)
+                    .read("org.consort.http")
+                    .getOrDefault("credentials", ClientConnection.isOwnerVisible() ? "" : "data/http-tokens");
             System.out.println("console at " + address
-                    + (tokens == null ? "" : " (any user name; the password is in " + tokens + ")"));
+                    + (tokens.isEmpty() ? "" : " (any user name; the password is in " + tokens + ")"));
         }
         findInLog(
                         logged,

@@ -169,7 +169,7 @@ public record SandboxMember(String name, Path home) {
     int members() {
         try {
             // Also require the HTTP console to be open. Until it is, the launcher answers at its port with status 503.
-            int status = api().send(new Endpoint.Request("GET", "/v1/groups", Optional.empty()), line -> {});
+            int status = api().send(new Endpoint.Request("GET", "/metrics", Optional.empty()), line -> {});
             Map<String, Object> group = status == HttpURLConnection.HTTP_UNAVAILABLE
                     ? Map.of()
                     : new AdminSocket(home).get("/v1/groups/" + GROUP);

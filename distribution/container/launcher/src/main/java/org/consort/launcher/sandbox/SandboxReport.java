@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.consort.commands.TextTable;
+import org.consort.internal.ClientConnection;
 
 /**
  * Prints information about the sandbox for the user.
@@ -25,6 +26,10 @@ record SandboxReport(String command, String name, Path folder) {
         table.print(System.out);
         SandboxMember first = members.get(0);
         SandboxMember last = members.get(members.size() - 1);
+        if (!ClientConnection.isOwnerVisible()) {
+            System.out.println(
+                    "a console accepts any user name; its password is in data/http-tokens in the node's home");
+        }
         System.out.println();
         if (frontEnd.isPresent()) {
             System.out.println("try:");

@@ -1,6 +1,5 @@
-package org.consort.http;
+package org.consort.internal;
 
-import jakarta.servlet.ServletRequest;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
@@ -10,46 +9,48 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The TCP connection on which a request arrived. The server does not read from the connection while it processes the
- * request, so it does not notice if the client disconnects. On Linux, the kernel's connection table shows whether the
- * client is still connected, and which user owns the process of a local client. On other systems, a client is assumed
- * to be connected and to belong to another user.
+ * A TCP connection that a server of this process has accepted. On Linux, the kernel's connection table shows whether
+ * the client is still connected, and which user has opened the socket of a local client. On other systems, a client is
+ * assumed to be connected and to belong to another user.
  */
-record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
+public record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
 
     private static final List<Path> TABLES = List.of(Path.of("/proc/self/net/tcp"), Path.of("/proc/self/net/tcp6"));
     private static final Pattern SPACES = Pattern.compile("\\s+");
+
     /**
      * Column indexes in the kernel's connection table. A line begins with its number, the local address, the remote
      * address and the state.
      */
-    private static final int LOCAL = 1;
-
-    private static final int REMOTE = 2;
     private static final int STATE = 3;
-    private static final String MAPPED = "0000000000000000FFFF0000";
+
     private static final int OWNER = 7;
+    private static final int INODE = 9;
+
+    private static final String MAPPED = "0000000000000000FFFF0000";
     /** The code for the state {@code ESTABLISHED} in the kernel's connection table. */
     private static final String ESTABLISHED = "01";
 
-    static ClientConnection of(ServletRequest request) {
-        return new ClientConnection(
-                new InetSocketAddress(request.getLocalAddr(), request.getLocalPort()),
-                new InetSocketAddress(request.getRemoteAddr(), request.getRemotePort()));
+    /** Returns true if this system shows which user a client runs as. */
+    public static boolean isOwnerVisible() {
+        return TABLES.stream().anyMatch(Files::isReadable);
     }
 
     /**
      * Returns true if the client has closed the connection. Scans all connections of this machine, so avoid calling it
      * frequently.
      */
-    boolean isClosed() {
+    public boolean isClosed() {
         try {
-            return TABLES.stream().anyMatch(Files::isReadable)
-                    && row(server, client).isEmpty();
+            return isOwnerVisible()
+                    && row(server, client, row -> row[STATE].equals(ESTABLISHED))
+                            .isEmpty();
         } catch (IOException e) {
             return false;
         }
@@ -57,12 +58,14 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
 
     /**
      * Returns true if the client is on this machine and runs as the same user as this process, or as root. Such a
-     * client could read the node's tokens anyway. Avoid calling this method frequently.
+     * client could read the node's tokens anyway. Scans all connections of this machine, so call it once for each
+     * connection.
      */
-    boolean isOwn() {
+    public boolean isOwn() {
         try {
             String self = String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-            return row(client, server)
+            // The kernel lists a socket that its process has closed with no inode, and with root as its owner.
+            return row(client, server, row -> !row[INODE].equals("0"))
                     .filter(row -> row[OWNER].equals(self) || row[OWNER].equals("0"))
                     .isPresent();
         } catch (IOException | UnsupportedOperationException e) {
@@ -70,18 +73,21 @@ record ClientConnection(InetSocketAddress server, InetSocketAddress client) {
         }
     }
 
-    /** Returns the row of the kernel's connection table for one end of an established connection. */
-    private static Optional<String[]> row(InetSocketAddress from, InetSocketAddress to) throws IOException {
+    /** Returns the row of the kernel's connection table for one end of a connection, if it meets the condition. */
+    private static Optional<String[]> row(InetSocketAddress from, InetSocketAddress to, Predicate<String[]> condition)
+            throws IOException {
         List<String> local = written(from);
         List<String> remote = written(to);
+        List<String> ends = IntStream.range(0, local.size())
+                .mapToObj(form -> ": " + local.get(form) + " " + remote.get(form) + " ")
+                .toList();
         for (Path table : TABLES) {
             if (Files.isReadable(table)) {
                 try (Stream<String> lines = Files.lines(table)) {
-                    Optional<String[]> found = lines.map(line -> SPACES.split(line.trim()))
-                            .filter(row -> row.length > OWNER
-                                    && local.contains(row[LOCAL])
-                                    && remote.contains(row[REMOTE])
-                                    && row[STATE].equals(ESTABLISHED))
+                    Optional<String[]> found = lines.filter(
+                                    line -> ends.stream().anyMatch(line::contains))
+                            .map(line -> SPACES.split(line.trim()))
+                            .filter(row -> row.length > INODE && condition.test(row))
                             .findFirst();
                     if (found.isPresent()) {
                         return found;

@@ -1,4 +1,4 @@
-package org.consort.http;
+package org.consort.internal;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -27,6 +27,10 @@ class ClientConnectionTest {
                 // Another user's process can use the same port on a different address.
                 InetSocketAddress other = new InetSocketAddress("127.0.0.2", end.getPort());
                 assertEquals(false, new ClientConnection(connection.server(), other).isOwn());
+
+                // Programs such as nc end their output before they read the response.
+                client.shutdownOutput();
+                assertEquals(true, connection.isOwn());
             }
             assertEquals(true, connection.isClosed());
             assertEquals(false, connection.isOwn());

@@ -1,0 +1,63 @@
+package org.consort.http;
+
+import jakarta.servlet.http.HttpServletRequest;
+import java.net.InetSocketAddress;
+import java.util.function.BooleanSupplier;
+import org.consort.internal.ClientConnection;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.ConnectionMetaData;
+import org.eclipse.jetty.server.Request;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells whether the client of a connection runs as this node's user. The system is asked at most once for each
+ * connection, and only if a request needs the answer.
+ */
+final class ConnectionOwner {
+
+    private static final String ATTRIBUTE = ConnectionOwner.class.getName();
+
+    private final BooleanSupplier system;
+    private volatile @Nullable Boolean isOwn;
+
+    ConnectionOwner(BooleanSupplier system) {
+        this.system = system;
+    }
+
+    /** Attaches the owner of its connection to a request. Jetty calls this before it handles the request. */
+    static Request attach(Request request, HttpFields.Mutable responseHeaders) {
+        ConnectionMetaData connection = request.getConnectionMetaData();
+        if (connection.getAttribute(ATTRIBUTE) == null) {
+            // Use the socket's addresses, because Jetty can be configured to take the request's from its headers.
+            EndPoint socket = connection.getConnection().getEndPoint();
+            connection.setAttribute(
+                    ATTRIBUTE,
+                    new ConnectionOwner(() -> socket.getLocalSocketAddress() instanceof InetSocketAddress server
+                            && socket.getRemoteSocketAddress() instanceof InetSocketAddress client
+                            && new ClientConnection(server, client).isOwn()));
+        }
+        request.setAttribute(ATTRIBUTE, connection.getAttribute(ATTRIBUTE));
+        return request;
+    }
+
+    /**
+     * Returns true if this node's user, or root, has sent the request. A proxy's user says nothing about the proxy's
+     * clients, so a forwarded request never counts.
+     */
+    static boolean isOwn(HttpServletRequest request) {
+        return request.getHeader("X-Forwarded-For") == null
+                && request.getHeader("Forwarded") == null
+                && request.getAttribute(ATTRIBUTE) instanceof ConnectionOwner owner
+                && owner.isOwn();
+    }
+
+    private boolean isOwn() {
+        Boolean known = isOwn;
+        if (known == null) {
+            known = system.getAsBoolean();
+            isOwn = known;
+        }
+        return known;
+    }
+}
