@@ -13,6 +13,8 @@ data:
   application.yaml: |
     consort:
       node.name: ${POD_NAME}
+      # The working directory is read-only. These files outlive a container, but not its pod.
+      data: /tmp/shop
       transports.tcp.bind: ${POD_IP}
       group:
         seeds: dns:shop-members:7800

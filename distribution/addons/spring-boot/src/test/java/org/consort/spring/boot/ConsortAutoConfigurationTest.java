@@ -226,6 +226,7 @@ class ConsortAutoConfigurationTest {
                 "actuator.credentials=/no/file",
                 "node.name=a/b",
                 "node.name=",
+                "group.quorum.storage=durable consort.group.protocol=quorum",
                 "group.seeds=",
                 "group.seeds=dns:shop",
                 "group.seeds=${SEEDS}",
