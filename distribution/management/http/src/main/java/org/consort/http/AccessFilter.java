@@ -116,10 +116,7 @@ final class AccessFilter implements Preprocessor {
             if (requiresToken) {
                 throw Refusals.unauthenticated("");
             } else if (!request.getRequestURI().equals(METRICS) && !ConnectionOwner.isOwn(request)) {
-                throw Refusals.unauthenticated((ClientConnection.isOwnerVisible()
-                                ? "only the node's own user needs no token, and only without a proxy"
-                                : "this system does not show which user a client runs as")
-                        + ". The tokens are in the file http-tokens in the node's data directory: ");
+                throw otherUser();
             }
             return request;
         }
@@ -135,6 +132,14 @@ final class AccessFilter implements Preprocessor {
                 return Role.of(name).filter(role::includes).isPresent();
             }
         };
+    }
+
+    private static Problem otherUser() {
+        String why = ClientConnection.isOwnerVisible()
+                ? "only the node's own user needs no token, and only without a proxy"
+                : "this system does not show which user a client runs as";
+        return Refusals.unauthenticated(
+                why + ". The tokens are in the file http-tokens in the node's data directory: ");
     }
 
     private Optional<TokenFile.Client> client(@Nullable String authorization) {

@@ -14,7 +14,7 @@ public final class EtcdTool implements Tool {
     @Override
     public String help() {
         return """
-            etcd [start|status|stop] [--ports 2379,22379,32379] [--transport tcp|aeron] [--folder DIR] [--wait DURATION]
+            etcd [start|status|stop] [--ports 2379,22379,32379] [--transport tcp|aeron] [--folder DIR] [--wait DURATION] [--force]
             Start nodes that serve etcd clients, with homes in ./etcd
             Run the command again to restart nodes that have stopped.""";
     }

@@ -32,6 +32,7 @@ final class Help {
         stop [--force] [--home DIR]
         Hand the node's work over to other nodes, and stop the container
         The hand-over takes at most 90 s by default. --force skips it, and kills the container after 20 s.
+        Without --force, the command refuses if the node runs work that can't be handed over.
 
         status [--wait DURATION] [--local] [--json] [--watch] [--home DIR]
         Show the groups and any problems. Exit code 0: healthy, 1: not running, 2: unhealthy
@@ -42,7 +43,7 @@ final class Help {
 
         upgrade ARCHIVE [--wait DURATION] [--force] [--home DIR]
         Replace this distribution by an archive or a folder, and restart the container
-        Your data and your files in etc and deploy are kept. --force upgrades even if no other node has the group's state.
+        Your data and your files in etc and deploy are kept. --force upgrades even if that loses running work, or if no other node has the group's state.
         If the distribution is a symbolic link, the new version goes next to the old one, and the link is switched.
         A container that was started with 'run' needs such a link. It keeps running: restart it with its service manager.
         Exit code 1: nothing has changed, 2: the new version is installed, but has not started within --wait (300s).
@@ -63,7 +64,7 @@ final class Help {
         It checks the configuration, secrets, ports, clock and seeds, and changes nothing.
         Exit code 0: no problems found, 1: problems found, 2: no such home.
 
-        sandbox [start|status|stop] [--members N] [--transport tcp|aeron] [--folder DIR] [--wait DURATION]
+        sandbox [start|status|stop] [--members N] [--transport tcp|aeron] [--folder DIR] [--wait DURATION] [--force]
         Start a group of three for experiments, with homes in ./sandbox
         Run the command again to restart members that have stopped.
 

@@ -127,6 +127,9 @@ public final class Sandbox {
     private int stop() throws IOException {
         List<ProcessHandle> running = new ArrayList<>();
         for (SandboxMember member : members()) {
+            if (!line.has("--force")) {
+                HandOver.refuseIfWorkIsLost(member.home());
+            }
             member.process().ifPresent(running::add);
         }
         running.forEach(ProcessHandle::destroy);
