@@ -1,5 +1,6 @@
 package org.consort.host.durable.storage;
 
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,8 +44,8 @@ record LogFileName(long epochLog, long generation, long segment) {
 
     String text() {
         return segment == 0
-                ? String.format("%06d-%06d.snapshot", epochLog, generation)
-                : String.format("%06d-%06d-%06d.log", epochLog, generation, segment);
+                ? String.format(Locale.ROOT, "%06d-%06d.snapshot", epochLog, generation)
+                : String.format(Locale.ROOT, "%06d-%06d-%06d.log", epochLog, generation, segment);
     }
 
     String unfinished() {
