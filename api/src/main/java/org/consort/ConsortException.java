@@ -24,13 +24,14 @@ public abstract sealed class ConsortException extends RuntimeException
     private final String detail;
 
     ConsortException(String summary, String detail, @Nullable Throwable cause, boolean hasStackTrace) {
-        super(summary + ": " + detail, cause, true, hasStackTrace);
+        super(PlainText.line(summary + ": " + detail), cause, true, hasStackTrace);
         this.detail = detail;
     }
 
     /**
      * Returns a description of what happened and what to do. This is the exception's message without the leading reason
-     * or error code.
+     * or error code. Unlike the message, it may contain line breaks and other control characters, for example from a
+     * key.
      */
     public String detail() {
         return detail;

@@ -9,7 +9,7 @@ final class Names {
         if (name.isEmpty()
                 || name.length() > MemberId.NAME_LIMIT
                 || !name.chars().allMatch(Names::allowed)) {
-            throw new IllegalArgumentException(what + " '" + name + "': use 1 to " + MemberId.NAME_LIMIT
+            throw new IllegalArgumentException(what + " '" + PlainText.line(name) + "': use 1 to " + MemberId.NAME_LIMIT
                     + " characters (letters, digits, '.', '_' or '-')");
         }
         return name;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import org.consort.PlainText;
 
 /** Reads the text of a {@link Condition}: recursive descent, one method per line of the grammar. */
 final class ConditionParser {
@@ -139,7 +140,7 @@ final class ConditionParser {
     }
 
     private IllegalArgumentException expected(String what) {
-        return new IllegalArgumentException("condition '" + text + "': expected " + what + " at character " + (at + 1)
-                + "; example: role=worker and not (zone=eu or spare)");
+        return new IllegalArgumentException("condition '" + PlainText.line(text) + "': expected " + what
+                + " at character " + (at + 1) + "; example: role=worker and not (zone=eu or spare)");
     }
 }

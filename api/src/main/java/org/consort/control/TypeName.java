@@ -1,5 +1,7 @@
 package org.consort.control;
 
+import org.consort.PlainText;
+
 /** Validates the names of change types and decision rules. */
 final class TypeName {
 
@@ -9,8 +11,8 @@ final class TypeName {
 
     static String check(String what, String name) {
         if (name.isEmpty() || name.length() > LIMIT || !name.chars().allMatch(TypeName::allowed)) {
-            throw new IllegalArgumentException(
-                    what + " '" + name + "': use 1 to " + LIMIT + " characters (letters, digits, '.', '_' or '-')");
+            throw new IllegalArgumentException(what + " '" + PlainText.line(name) + "': use 1 to " + LIMIT
+                    + " characters (letters, digits, '.', '_' or '-')");
         }
         return name;
     }

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.PlainText;
 import org.consort.Provisional;
 import org.jspecify.annotations.Nullable;
 
@@ -93,8 +94,8 @@ public final class Row {
      */
     public long number() {
         if (value.remaining() != Long.BYTES) {
-            throw new IllegalStateException(
-                    "row " + key + " has " + value.remaining() + " bytes, so it is not a number");
+            throw new IllegalStateException("row " + PlainText.line(key.toString()) + " has " + value.remaining()
+                    + " bytes, so it is not a number");
         }
         return value().getLong();
     }

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.consort.Outcome;
+import org.consort.PlainText;
 import org.consort.Receipt;
 import org.consort.RejectedException;
 import org.consort.spi.Blocking;
@@ -163,8 +164,9 @@ public final class Session {
      */
     public CompletableFuture<BarrierResult> awaitBarrier(String name, int parties) {
         if (!BARRIER_NAME.matcher(name).matches() || parties < 1 || parties > BarrierResult.MAX_PARTIES) {
-            throw new IllegalArgumentException("barrier '" + name + "' of " + parties + " parties: use 1 to "
-                    + BarrierResult.MAX_PARTIES + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
+            throw new IllegalArgumentException("barrier '" + PlainText.line(name) + "' of " + parties
+                    + " parties: use 1 to " + BarrierResult.MAX_PARTIES
+                    + " parties, and a name of 1 to 64 letters, digits, '.', '_' and '-'");
         }
         // First withdraw the earlier arrivals whose callers have stopped waiting. This method may be called from a
         // completion stage that runs before the stage that propagates the cancellation.

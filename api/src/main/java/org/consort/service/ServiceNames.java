@@ -1,6 +1,7 @@
 package org.consort.service;
 
 import java.util.regex.Pattern;
+import org.consort.PlainText;
 
 /** Checks the names of services and of their releases. */
 final class ServiceNames {
@@ -12,16 +13,16 @@ final class ServiceNames {
 
     static String check(String name) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' is not a valid service name: use 1 to 64 characters of [A-Za-z0-9._-]");
+            throw new IllegalArgumentException("'" + PlainText.line(name)
+                    + "' is not a valid service name: use 1 to 64 characters of [A-Za-z0-9._-]");
         }
         return name;
     }
 
     static void checkRelease(String name) {
         if (!RELEASE.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' is not a valid release name: use 1 to 128 printable ASCII characters");
+            throw new IllegalArgumentException("'" + PlainText.line(name)
+                    + "' is not a valid release name: use 1 to 128 printable ASCII characters");
         }
     }
 }

@@ -1,5 +1,7 @@
 package org.consort.spi;
 
+import org.consort.PlainText;
+
 /**
  * The version of the messages that a module exchanges with the same module at other members: frames of a protocol, or
  * entries and snapshots of a model. Versions with the same major number are compatible in both directions, so that
@@ -34,7 +36,8 @@ public record WireVersion(int major, int minor) {
         try {
             return new WireVersion(Integer.parseInt(text.substring(0, dot)), Integer.parseInt(text.substring(dot + 1)));
         } catch (IndexOutOfBoundsException | NumberFormatException e) {
-            throw new IllegalArgumentException("'" + text + "' is not a wire version; use MAJOR.MINOR", e);
+            throw new IllegalArgumentException(
+                    "'" + PlainText.line(text) + "' is not a wire version; use MAJOR.MINOR", e);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.consort.models;
 
 import java.nio.charset.StandardCharsets;
+import org.consort.PlainText;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -39,8 +40,8 @@ public final class Names {
      */
     public static String check(String what, String name) {
         if (!isName(name)) {
-            throw new IllegalArgumentException(
-                    what + " '" + name + "': use 1 to " + LIMIT + " characters (letters, digits, '.', '_' or '-')");
+            throw new IllegalArgumentException(what + " '" + PlainText.line(name) + "': use 1 to " + LIMIT
+                    + " characters (letters, digits, '.', '_' or '-')");
         }
         return name;
     }

@@ -8,6 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.consort.Group;
+import org.consort.PlainText;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
 
@@ -129,7 +130,8 @@ public final class DistributedLock implements Lock {
                     ? LockRequest.exclusive(table.name(), id.key())
                     : LockRequest.shared(table.name(), id.key());
         } else if (id.isExclusive()) {
-            throw new IllegalStateException("this thread holds the read lock '" + id.key()
+            throw new IllegalStateException("this thread holds the read lock '"
+                    + PlainText.line(id.key().toString())
                     + "', so it would wait forever for the write lock: unlock the read lock first");
         }
         throwIfLost(other.grant());

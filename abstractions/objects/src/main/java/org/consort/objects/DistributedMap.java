@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.RejectedException;
 import org.consort.database.Comparison;
@@ -129,8 +130,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
      */
     public static <K, V> DistributedMap<K, V> of(Group group, String name, Codec<K> keys, Codec<V> values) {
         if (!NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException(
-                    "invalid map name '" + name + "': use 1 to 60 characters (letters, digits, '.', '_' or '-')");
+            throw new IllegalArgumentException("invalid map name '" + PlainText.line(name)
+                    + "': use 1 to 60 characters (letters, digits, '.', '_' or '-')");
         }
         return new DistributedMap<>(
                 Table.of(group, "map." + name),
@@ -536,7 +537,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
             return requireNonNull(values.decode(Table.bytes(row)), "the codec has decoded a value as null");
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    "can't decode the value of key " + row.key() + " in table '" + table.name()
+                    "can't decode the value of key " + PlainText.line(row.key().toString()) + " in table '"
+                            + table.name()
                             + "'. If a write was to return it as the previous value, that write has taken effect. Cause: "
                             + e.getMessage(),
                     e);

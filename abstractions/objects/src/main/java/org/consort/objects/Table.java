@@ -21,6 +21,7 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.PlainText;
 import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.RejectedException;
@@ -57,8 +58,8 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     static Key key(String objectName) {
         byte[] bytes = Utf8.encode(requireNonNull(objectName, "name"));
         if (bytes.length == 0 || bytes.length > NAME_LIMIT_BYTES || objectName.indexOf('\0') >= 0) {
-            throw new IllegalArgumentException("invalid name '" + objectName + "': use 1 to " + NAME_LIMIT_BYTES
-                    + " bytes of UTF-8, without the character NUL");
+            throw new IllegalArgumentException("invalid name '" + PlainText.line(objectName) + "': use 1 to "
+                    + NAME_LIMIT_BYTES + " bytes of UTF-8, without the character NUL");
         }
         return Key.of(bytes);
     }

@@ -3,6 +3,7 @@ package org.consort.host;
 import java.io.PrintStream;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
+import org.consort.PlainText;
 import org.consort.host.base.runtime.Environment;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,8 @@ final class JoinReminder {
 
     private void remind() {
         if (group.state() == Group.State.JOINING) {
-            out.println("Consort: this node is not in group '" + group.name() + "' yet: " + group.stateDetail()
+            out.println("Consort: this node is not in group '" + group.name() + "' yet: "
+                    + PlainText.line(group.stateDetail())
                     + ". To see the log, add an SLF4J provider to the class path, for example slf4j-simple.");
             after(PAUSE_SECONDS);
         }

@@ -1,10 +1,9 @@
 package org.consort.links;
 
-import java.net.ConnectException;
 import java.net.NoRouteToHostException;
-import java.util.Locale;
+import org.consort.PlainText;
 
-/** Classifies network exceptions, and turns them into readable messages. */
+/** Turns network exceptions into readable messages. */
 public final class NetworkErrors {
 
     private static final int MAX_CAUSES = 8;
@@ -14,21 +13,12 @@ public final class NetworkErrors {
     private NetworkErrors() {}
 
     /**
-     * Makes a text safe to log: replaces characters that are not printable, and truncates a long text. Use it for any
-     * text that may contain data from a peer. For example, the JDK's errors quote parts of an invalid certificate.
+     * Makes a text safe to log: escapes its control characters, and truncates a long text. Use it for any text that may
+     * contain data from a peer. For example, the JDK's errors quote parts of an invalid certificate.
      */
     public static String printable(String text) {
         String cut = text.length() > TEXT_LIMIT_CHARS ? text.substring(0, TEXT_LIMIT_CHARS) + " ..." : text;
-        return cut.replaceAll("\\p{C}", "?");
-    }
-
-    /**
-     * Returns true if the connection was actively refused, which means that nothing listens on the port. Weaker signs,
-     * such as a timeout, do not count as proof.
-     */
-    public static boolean refused(Throwable cause) {
-        return cause instanceof ConnectException
-                && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("refused");
+        return PlainText.line(cut);
     }
 
     /**

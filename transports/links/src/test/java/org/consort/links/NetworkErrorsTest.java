@@ -1,11 +1,8 @@
 package org.consort.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import org.junit.jupiter.api.Test;
 
@@ -20,13 +17,6 @@ class NetworkErrorsTest {
                 NetworkErrors.describe(new NoRouteToHostException("null: /10.0.0.1:7800")));
         assertEquals(
                 "no connection to /10.0.0.1:7800", NetworkErrors.describe(new IOException("null: /10.0.0.1:7800")));
-    }
-
-    @Test
-    void timeout_or_missing_route_is_not_classified_as_connection_refused() {
-        assertTrue(NetworkErrors.refused(new ConnectException("Connection refused")));
-        assertFalse(NetworkErrors.refused(new ConnectException("connection timed out after 1000 ms")));
-        assertFalse(NetworkErrors.refused(new NoRouteToHostException("No route to host")));
     }
 
     @Test

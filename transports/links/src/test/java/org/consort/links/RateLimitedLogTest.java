@@ -22,7 +22,7 @@ class RateLimitedLogTest {
         log.warn("invalid URI name:a\nERROR forged", "client");
         log.warn("x".repeat(40_000), "client");
 
-        assertEquals("invalid URI name:a?ERROR forged", events.remove().getArgumentArray()[0]);
+        assertEquals("invalid URI name:a\\nERROR forged", events.remove().getArgumentArray()[0]);
         assertEquals("x".repeat(1000) + " ...", events.remove().getArgumentArray()[0]);
     }
 }

@@ -23,6 +23,7 @@ import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.OutboundHandshake;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.LinkAuthenticator;
+import org.consort.spi.transport.SocketErrors;
 import org.jspecify.annotations.Nullable;
 
 /** The dialling side of the handshake of the TCP transport, with or without TLS. */
@@ -80,7 +81,7 @@ final class TcpOutboundHandshake extends OutboundHandshake {
     private void connected(@Nullable Throwable failure) {
         if (failure != null) {
             fail(
-                    NetworkErrors.refused(failure) ? ConnectFailure.NOBODY : ConnectFailure.SILENT,
+                    SocketErrors.isRefused(failure) ? ConnectFailure.NOBODY : ConnectFailure.SILENT,
                     NetworkErrors.describe(failure));
         }
     }

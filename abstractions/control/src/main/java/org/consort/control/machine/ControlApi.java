@@ -11,6 +11,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.Statistics;
 import org.consort.control.Change;
@@ -49,7 +50,7 @@ final class ControlApi implements Control {
     public Registration register(String type, Handler handler) {
         if (type.startsWith("consort.")) {
             throw new IllegalArgumentException(
-                    "change type '" + type + "': names that begin with 'consort.' are reserved");
+                    "change type '" + PlainText.line(type) + "': names that begin with 'consort.' are reserved");
         }
         Change.of(type, ByteBuffer.allocate(0));
         return registry.register(type, requireNonNull(handler, "handler"));

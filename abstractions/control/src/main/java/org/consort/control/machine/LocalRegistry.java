@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.consort.Outcome;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.control.Decision;
 import org.consort.control.DecisionFunction;
@@ -86,7 +87,7 @@ final class LocalRegistry extends ModelRegistry<ControlStateMachine, ControlCoun
         RegisteredHandler registered = RegisteredHandler.of(type, handler);
         if (handlers.putIfAbsent(type, registered) != null) {
             throw new IllegalStateException(
-                    "change type '" + type + "' already has a handler; close its registration first");
+                    "change type '" + PlainText.line(type) + "' already has a handler; close its registration first");
         }
         // Notify after the handler is in the map: a state machine that starts to serve in between finds it there, and
         // attaching it twice does no harm.

@@ -14,6 +14,7 @@ import org.consort.Delivery;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.RejectedException;
 import org.consort.Statistics;
@@ -115,8 +116,8 @@ final class EquilibriumApi implements Equilibrium {
         Map<String, Long> copy = new HashMap<>();
         map.forEach((key, number) -> {
             if (!(key instanceof String text) || !(number instanceof Long given)) {
-                throw new IllegalArgumentException("proposed " + key + "=" + number + " for '" + name
-                        + "': each entry must map a String to a Long");
+                throw new IllegalArgumentException("proposed " + PlainText.line(String.valueOf(key)) + "=" + number
+                        + " for '" + name + "': each entry must map a String to a Long");
             }
             copy.put(text, given);
         });

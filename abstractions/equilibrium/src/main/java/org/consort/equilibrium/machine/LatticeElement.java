@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.consort.PlainText;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
@@ -44,8 +45,8 @@ final class LatticeElement extends HeldValue {
     private static void check(String name) {
         boolean isText = StandardCharsets.UTF_8.newEncoder().canEncode(name);
         if (name.isEmpty() || name.length() > Limits.MARK_CHARACTERS || !isText) {
-            throw new IllegalArgumentException(
-                    "invalid proposed name '" + name + "': use 1 to " + Limits.MARK_CHARACTERS + " characters");
+            throw new IllegalArgumentException("invalid proposed name '" + PlainText.line(name) + "': use 1 to "
+                    + Limits.MARK_CHARACTERS + " characters");
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.models.ModelRegistry;
@@ -66,7 +67,7 @@ final class LocalRegistry extends ModelRegistry<EquilibriumStateMachine, Equilib
     Registration add(String name, MoveFunction function) {
         if (moveFunctions.putIfAbsent(name, function) != null) {
             throw new IllegalArgumentException(
-                    "move function '" + name + "' is already registered: close its registration first");
+                    "move function '" + PlainText.line(name) + "' is already registered: close its registration first");
         }
         return () -> moveFunctions.remove(name, function);
     }

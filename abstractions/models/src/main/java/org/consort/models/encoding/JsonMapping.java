@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.consort.PlainText;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.service.JsonCall;
@@ -133,7 +134,8 @@ public final class JsonMapping {
                 .filter(name -> !types.containsKey(name))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new IllegalArgumentException(prefix + name + " is unknown: the names are " + types.keySet());
+                    throw new IllegalArgumentException(prefix + PlainText.line(String.valueOf(name))
+                            + " is unknown: the names are " + types.keySet());
                 });
         List<@Nullable Object> values = new ArrayList<>();
         types.forEach((name, type) ->

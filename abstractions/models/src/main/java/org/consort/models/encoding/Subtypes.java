@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.consort.PlainText;
 import org.consort.spi.replication.TypeArguments;
 
 /**
@@ -81,7 +82,7 @@ final class Subtypes {
         Type subtype = byName.get(name);
         if (subtype == null) {
             throw new IllegalArgumentException(
-                    sealed.getTypeName() + " has no subtype '" + name + "', only " + byName.keySet());
+                    sealed.getTypeName() + " has no subtype '" + PlainText.line(name) + "', only " + byName.keySet());
         }
         return subtype;
     }

@@ -17,6 +17,7 @@ import org.consort.GroupListener;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.Statistics;
 import org.consort.models.Names;
@@ -145,8 +146,8 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     private static String checkName(String name) {
         if (!Names.isName(name)) {
-            throw new IllegalArgumentException(
-                    "'" + name + "' is not a valid service name: use 1 to 64 characters of [A-Za-z0-9._-]");
+            throw new IllegalArgumentException("'" + PlainText.line(name)
+                    + "' is not a valid service name: use 1 to 64 characters of [A-Za-z0-9._-]");
         }
         return name;
     }

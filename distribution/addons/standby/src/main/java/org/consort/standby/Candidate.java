@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.consort.PlainText;
 import org.consort.commands.CommandLine;
 import org.consort.commands.Endpoint;
 import org.consort.standby.ServiceLease.State;
@@ -310,7 +311,7 @@ final class Candidate {
         if (!message.equals(lastMessage)) {
             lastMessage = message;
             System.err.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + settings.service() + " at " + name
-                    + ": " + message.replaceAll("\\p{Cc}", "."));
+                    + ": " + PlainText.line(message));
         }
     }
 }

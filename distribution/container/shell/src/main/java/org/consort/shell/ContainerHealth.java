@@ -17,6 +17,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.PlainText;
 import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.commands.Extension;
@@ -92,7 +93,7 @@ final class ContainerHealth {
             }
             String waiting = waitingFor();
             if (!waiting.isEmpty() && !waiting.equals(printed)) {
-                progress.println(waiting);
+                progress.println(PlainText.line(waiting));
                 printed = waiting;
             }
             if (Thread.interrupted()) {
@@ -135,7 +136,7 @@ final class ContainerHealth {
             all.put("groups", seen.stream().map(ContainerHealth::describe).toList());
             all.put("problems", wrong.stream().map(Problems.Problem::text).toList());
             all.put("notices", notices);
-            out.println(new String(Json.write(all), StandardCharsets.UTF_8));
+            out.println(PlainText.line(new String(Json.write(all), StandardCharsets.UTF_8)));
             return;
         }
         out.println("running, pid " + ProcessHandle.current().pid());
@@ -152,10 +153,10 @@ final class ContainerHealth {
                                             + ". When all nodes are upgraded")
                             + ", run 'consort versions raise'"));
         }
-        notices.forEach(notice -> out.println("notice: " + notice));
+        notices.forEach(notice -> out.println("notice: " + PlainText.line(notice)));
         wrong.stream()
                 .filter(problem -> !isCondition(problem.text()))
-                .forEach(problem -> out.println("problem: " + problem.text()));
+                .forEach(problem -> out.println("problem: " + PlainText.line(problem.text())));
     }
 
     private boolean isCondition(String text) {
@@ -191,7 +192,7 @@ final class ContainerHealth {
                 // another condition.
                 if (printed.stream().noneMatch(earlier -> earlier.contains(condition.message()))) {
                     printed.add(condition.message());
-                    List.of(condition.message().split("; ")).forEach(part -> out.println("  " + part));
+                    List.of(condition.message().split("; ")).forEach(part -> out.println("  " + PlainText.line(part)));
                 }
             }
             status.rescueFiles()

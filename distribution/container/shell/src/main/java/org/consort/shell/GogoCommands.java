@@ -21,6 +21,7 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Function;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.commands.Command;
 import org.consort.commands.CommandCatalogue;
@@ -86,7 +87,7 @@ public final class GogoCommands {
         // Register a Function, which receives the words as they were typed. For a method, Gogo would convert 007 to 7,
         // and 1d to 1.0.
         Function function = (session, arguments) -> {
-            execute(session, verb, arguments.stream().map(String::valueOf).toList());
+            execute(session, verb, TypedWords.of(session, arguments));
             return null;
         };
         return context.registerService(
@@ -192,7 +193,7 @@ public final class GogoCommands {
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "no backup was taken: " + e);
         }
-        out.println("saved group '" + group.name() + "' in " + file);
+        out.println(PlainText.line("saved group '" + group.name() + "' in " + file));
     }
 
     /**

@@ -19,9 +19,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import org.apache.felix.gogo.runtime.CommandNotFoundException;
+import org.apache.felix.gogo.runtime.SyntaxError;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
+import org.consort.PlainText;
 import org.consort.commands.CommandException;
 import org.consort.commands.Endpoint;
 import org.consort.commands.LocalEndpoint;
@@ -162,7 +164,9 @@ final class ShellSession implements Runnable {
         try {
             Object result = session.execute(line);
             if (result != null) {
-                session.getConsole().println(session.format(result, Converter.INSPECT));
+                session.getConsole()
+                        .println(PlainText.lines(
+                                session.format(result, Converter.INSPECT).toString()));
             }
             return 0;
         } catch (CommandException e) {
@@ -173,11 +177,14 @@ final class ShellSession implements Runnable {
                     ? execute(session, line + " " + e.confirmation(), errors, NOBODY)
                     : code;
         } catch (CommandNotFoundException e) {
-            errors.println("unknown command '" + e.getCommand() + "'; 'help' lists all commands");
+            errors.println("unknown command '" + PlainText.line(e.getCommand()) + "'; 'help' lists all commands");
+            return CommandException.FAILED;
+        } catch (SyntaxError e) {
+            errors.println(PlainText.line(e.getMessage() + ". " + TypedWords.ADVICE));
             return CommandException.FAILED;
         } catch (Exception e) {
             // Any exception of a command is reported to the user, and does not affect the container.
-            errors.println(e.getMessage() == null ? e.toString() : e.getMessage());
+            errors.println(PlainText.lines(e.getMessage() == null ? e.toString() : e.getMessage()));
             return CommandException.FAILED;
         }
     }

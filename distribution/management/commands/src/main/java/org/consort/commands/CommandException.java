@@ -1,6 +1,7 @@
 package org.consort.commands;
 
 import java.io.PrintStream;
+import org.consort.PlainText;
 
 /** Ends a command with a message for the user, which may be empty, and an exit code for scripts. */
 public final class CommandException extends RuntimeException {
@@ -57,7 +58,7 @@ public final class CommandException extends RuntimeException {
     /** Prints the message, and returns the exit code. */
     public int report(PrintStream errors) {
         if (!isReported && !"".equals(getMessage())) {
-            errors.println("consort: " + getMessage());
+            errors.println("consort: " + PlainText.lines(String.valueOf(getMessage())));
         }
         return code;
     }

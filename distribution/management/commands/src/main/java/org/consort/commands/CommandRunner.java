@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consort.PlainText;
 
 /** Runs one command of the {@link CommandCatalogue}. All failures are {@link CommandException}s. */
 public final class CommandRunner {
@@ -54,7 +55,7 @@ public final class CommandRunner {
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     CommandException.ERROR,
-                    e.getMessage()
+                    PlainText.line(String.valueOf(e.getMessage()))
                             + candidates.stream()
                                     .map(each -> "\nusage: " + each.usage())
                                     .collect(Collectors.joining()));
@@ -91,11 +92,12 @@ public final class CommandRunner {
     /** Sends the request and prints the response. File names are resolved against the given directory. */
     public void run(Endpoint node, Path directory, PrintStream out) {
         if (!command.loss.isEmpty() && !line.has("--force")) {
-            throw CommandException.unconfirmed("--force", Command.fill(command.loss, values) + " would be lost");
+            throw CommandException.unconfirmed(
+                    "--force", PlainText.line(Command.fill(command.loss, values)) + " would be lost");
         }
         Consumer<String> progress = text -> {
             if (!text.isEmpty() && !line.has("--json")) {
-                out.println(text);
+                out.println(PlainText.line(text));
             }
         };
         try {
@@ -103,7 +105,8 @@ public final class CommandRunner {
             Endpoint.Request request = request(conversation);
             String text = command.sender.send(conversation, request);
             if (line.has("--json")) {
-                out.println(text);
+                // JSON has the same escape sequences, so this does not change its meaning.
+                out.println(PlainText.line(text));
             }
             Map<String, Object> response = Json.parse(text);
             boolean succeeded = response.entrySet().containsAll(command.success.entrySet());
@@ -115,10 +118,10 @@ public final class CommandRunner {
                 // A streamed response has status 200 even if it ends with an error.
                 throw new CommandException(
                         CommandException.FAILED,
-                        Objects.toString(response.getOrDefault("summary", response.get("detail")), ""));
+                        PlainText.line(Objects.toString(response.getOrDefault("summary", response.get("detail")), "")));
             }
         } catch (IllegalArgumentException | IOException e) {
-            throw new CommandException(CommandException.ERROR, String.valueOf(e.getMessage()));
+            throw new CommandException(CommandException.ERROR, PlainText.line(String.valueOf(e.getMessage())));
         }
     }
 

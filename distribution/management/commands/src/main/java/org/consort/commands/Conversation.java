@@ -5,6 +5,7 @@ import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.consort.PlainText;
 
 /**
  * Sends the requests of one execution of a command.
@@ -65,6 +66,6 @@ public record Conversation(Endpoint node, Path directory, Map<String, Object> va
         } else if (problem.containsKey("reason")) {
             detail += " (" + problem.get("reason") + ")";
         }
-        return new CommandException(CommandException.FAILED, detail);
+        return new CommandException(CommandException.FAILED, PlainText.line(detail));
     }
 }

@@ -4,13 +4,12 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consort.PlainText;
 
 /** Prints a response as tables that are described in the notation of {@link Command#prints}. */
 final class ResponseTable {
 
-    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
     private static final String NOTHING = "-";
 
     private final boolean whole;
@@ -48,7 +47,7 @@ final class ResponseTable {
         if (whole) {
             Stream.of(columns.get(0).split("\\|"))
                     .flatMap(place -> at(response, place).toString().lines())
-                    .forEach(line -> out.println(line.replaceAll("[\\p{Cc}&&[^\t]]", ".")));
+                    .forEach(line -> out.println(PlainText.lines(line)));
             return;
         }
         Object content = rows.isEmpty() ? List.of(response) : at(response, rows);
@@ -91,10 +90,6 @@ final class ResponseTable {
         return found;
     }
 
-    /**
-     * Formats a value as one line without control characters, because untrusted text must not be able to control the
-     * terminal.
-     */
     private static String text(Object value) {
         List<String> parts = new ArrayList<>();
         if (value instanceof Map<?, ?> map) {
@@ -104,6 +99,6 @@ final class ResponseTable {
         } else {
             parts.add(value.toString());
         }
-        return CONTROL.matcher(String.join(" ", parts)).replaceAll(".");
+        return String.join(" ", parts);
     }
 }

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.consort.PlainText;
 
 /** A table in plain text. The first row has the names of the columns. */
 public final class TextTable {
@@ -17,9 +18,9 @@ public final class TextTable {
         rows.add(names.stream().map(name -> name.toUpperCase(Locale.ROOT)).toList());
     }
 
-    /** Adds a row with a cell for each column. */
+    /** Adds a row with a cell for each column. Control characters in the cells are escaped. */
     public TextTable row(List<String> cells) {
-        rows.add(List.copyOf(cells));
+        rows.add(cells.stream().map(PlainText::line).toList());
         return this;
     }
 

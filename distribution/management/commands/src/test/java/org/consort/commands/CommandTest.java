@@ -82,7 +82,7 @@ class CommandTest {
                         new PrintStream(out, true, StandardCharsets.UTF_8));
 
         assertEquals(
-                List.of("one", "\ttwo.[2J"),
+                List.of("one", "\ttwo\\u001b[2J"),
                 out.toString(StandardCharsets.UTF_8).lines().toList());
     }
 
@@ -93,11 +93,11 @@ class CommandTest {
         new ResponseTable("rows: key value=text|base64")
                 .print(
                         Json.parse(
-                                "{\"rows\":[{\"key\":\"k\",\"text\":\"\\u001b[2J\\nx\"},{\"key\":\"l\",\"base64\":\"AA==\"}]}"),
+                                "{\"rows\":[{\"key\":\"k\",\"text\":\"\\u001b[2J\\n\\u202ex\"},{\"key\":\"l\",\"base64\":\"AA==\"}]}"),
                         new PrintStream(out, true, StandardCharsets.UTF_8));
 
         assertEquals(
-                List.of("KEY  VALUE", "k    .[2J.x", "l    AA=="),
+                List.of("KEY  VALUE", "k    \\u001b[2J\\n\\u202ex", "l    AA=="),
                 out.toString(StandardCharsets.UTF_8).lines().toList());
     }
 }

@@ -22,6 +22,7 @@ import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Outcome.Reason;
+import org.consort.PlainText;
 import org.consort.Recipient;
 import org.consort.Registration;
 import org.consort.spi.Blocking;
@@ -73,7 +74,7 @@ public final class GroupMessenger implements Messenger {
         Consumer<DirectMessage> registered = requireNonNull(receiver, "receiver")::accept;
         if (owner.receivers().putIfAbsent(subject, registered) != null) {
             throw new IllegalStateException(
-                    "the subject '" + subject
+                    "the subject '" + PlainText.line(subject)
                             + "' has a receiver on this node already: close its registration, or use another subject with group.subject(name)");
         }
         return () -> owner.receivers().remove(subject, registered);

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.consort.MemberId;
+import org.consort.PlainText;
 import org.consort.Statistics;
 import org.consort.View;
 import org.consort.host.base.metrics.GroupCounters.Count;
@@ -176,7 +177,7 @@ final class MemberStatistics implements MembershipListener {
     }
 
     private static String oneLine(String text) {
-        return text.substring(0, Math.min(text.length(), REASON_LIMIT_CHARS)).replaceAll("\\p{Cc}", " ");
+        return PlainText.line(text.substring(0, Math.min(text.length(), REASON_LIMIT_CHARS)));
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.links.NetworkErrors;
 import org.consort.links.handshake.CrashReportCodec;
 import org.consort.links.handshake.HandshakeFraming;
+import org.consort.spi.transport.SocketErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,7 +157,7 @@ public final class Connection {
                 listener.onWritable();
             }
         } catch (IOException e) {
-            fail(NetworkErrors.describe(e), NetworkErrors.refused(e));
+            fail(NetworkErrors.describe(e), SocketErrors.isRefused(e));
         }
     }
 

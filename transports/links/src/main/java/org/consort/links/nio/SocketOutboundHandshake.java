@@ -16,6 +16,7 @@ import org.consort.links.handshake.HandshakeContext;
 import org.consort.links.handshake.HandshakeResponse;
 import org.consort.links.handshake.OutboundHandshake;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
+import org.consort.spi.transport.SocketErrors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -60,7 +61,7 @@ public abstract class SocketOutboundHandshake extends OutboundHandshake implemen
                 connected();
             }
         } catch (IOException | UnresolvedAddressException | UnsupportedAddressTypeException e) {
-            fail(NetworkErrors.refused(e) ? ConnectFailure.NOBODY : ConnectFailure.SILENT, NetworkErrors.describe(e));
+            fail(SocketErrors.isRefused(e) ? ConnectFailure.NOBODY : ConnectFailure.SILENT, NetworkErrors.describe(e));
         }
     }
 

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.consort.MemberId;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
+import org.consort.spi.transport.SocketErrors;
 import org.consort.spi.transport.TransportFactory;
 
 /** Checks whether a node can listen on its port, and which nodes answer at its seeds. */
@@ -68,7 +69,7 @@ final class NetworkChecks {
         try {
             bind(new InetSocketAddress(port.host(), port.number()), port.usesUdp());
         } catch (IOException | IllegalArgumentException e) {
-            boolean isTaken = String.valueOf(e.getMessage()).contains("in use");
+            boolean isTaken = SocketErrors.isAddressInUse(e);
             if (isTaken) {
                 taken.add(port.address());
             }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.consort.PlainText;
 import org.consort.feature.Deployment;
 import org.consort.feature.Deployment.MemberResult;
 import org.consort.feature.FeatureChange;
@@ -78,7 +79,8 @@ public final class DeploymentProgress {
     public static String summary(Deployment ended) {
         String what = ended.action().name().toLowerCase(Locale.ROOT) + " " + ended.feature();
         if (!ended.succeeded()) {
-            return printable("cannot " + what + (ended.dryRun() ? " (dry run): " : "; rolled back: ") + ended.reason());
+            return PlainText.line(
+                    "cannot " + what + (ended.dryRun() ? " (dry run): " : "; rolled back: ") + ended.reason());
         }
         if (ended.dryRun()) {
             return "dry run: all members can " + what + "; nothing was changed";
@@ -136,12 +138,7 @@ public final class DeploymentProgress {
 
     private void reportOnce(String line) {
         if (reported.add(line)) {
-            lines.accept(printable(line));
+            lines.accept(PlainText.line(line));
         }
-    }
-
-    /** Replaces control characters with spaces, so that text from another member cannot control the terminal. */
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}", " ");
     }
 }
