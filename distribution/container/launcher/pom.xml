@@ -164,6 +164,19 @@
         <directory>src/main/resources</directory>
         <filtering>true</filtering>
       </resource>
+      <!--
+        A container reads some of its files before it has any bundle, and the API is not on its class path. So this jar
+        has a copy of the reader. These classes must not need other classes of the API to read a file.
+      -->
+      <resource>
+        <directory>../../../api/${consort.target}/classes</directory>
+        <includes>
+          <include>org/consort/internal/InvisibleCharacters.class</include>
+          <include>org/consort/internal/Quantities.class</include>
+          <include>org/consort/internal/osgi/ConfigurationLine.class</include>
+          <include>org/consort/internal/osgi/ConfigurationText.class</include>
+        </includes>
+      </resource>
     </resources>
     <plugins>
       <plugin>

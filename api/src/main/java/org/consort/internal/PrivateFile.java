@@ -1,6 +1,7 @@
 package org.consort.internal;
 
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
@@ -36,6 +37,9 @@ public final class PrivateFile {
                         "the file " + file + " can be read or changed by other users: " + advice.get());
             }
             return Files.readString(file, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
+        } catch (CharacterCodingException e) {
+            throw new IllegalArgumentException(
+                    "the file " + file + " is not UTF-8 text, but perhaps UTF-16 or Latin-1: save it as UTF-8", e);
         } catch (IOException e) {
             throw new IllegalArgumentException("the file " + file + " can't be read: " + e);
         }

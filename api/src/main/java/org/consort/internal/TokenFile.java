@@ -7,8 +7,12 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.spi.access.Role;
@@ -19,8 +23,6 @@ import org.consort.spi.access.Role;
  * are kept in memory. Thread-safe.
  */
 public final class TokenFile {
-
-    private static final int MIN_CHARACTERS = 32;
 
     private final Path file;
     private final String owner;
@@ -95,44 +97,56 @@ public final class TokenFile {
     }
 
     private List<Token> parse() {
-        List<String> lines;
+        String text;
         try {
-            lines = PrivateFile.read(file).lines().toList();
+            text = PrivateFile.read(file);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(owner + ": 'credentials': " + e.getMessage(), e);
         }
-        List<Token> tokens = new ArrayList<>();
-        for (int i = 0; i < lines.size(); i++) {
-            if (!lines.get(i).isBlank() && !lines.get(i).trim().startsWith("#")) {
-                tokens.add(token(lines.get(i), i + 1));
-            }
+        try {
+            return tokens(SecretLine.named(text, "TOKEN"));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(owner + ": the credentials file " + file + " " + e.getMessage(), e);
         }
-        if (tokens.isEmpty()) {
-            throw refused("has no NAME = TOKEN line");
+    }
+
+    private static List<Token> tokens(List<SecretLine> lines) {
+        List<Token> tokens = new ArrayList<>();
+        Map<String, SecretLine> byToken = new HashMap<>();
+        for (SecretLine line : lines) {
+            Client client = clientOf(line);
+            SecretLine first = byToken.computeIfAbsent(line.value(), token -> line);
+            if (clientOf(first).role() != client.role()) {
+                throw line.invalid("gives the token of line " + first.number() + " another role: remove one of them");
+            }
+            tokens.add(new Token(client, digest(line.value())));
         }
         return tokens;
     }
 
-    private Token token(String line, int number) {
-        int at = line.indexOf('=');
-        String token = line.substring(at + 1).trim();
-        if (at < 1 || token.length() < MIN_CHARACTERS) {
-            throw refused("is invalid in line " + number + ": expected NAME = TOKEN with a token of at least "
-                    + MIN_CHARACTERS + " characters. 'openssl rand -hex 32' generates one");
-        }
-        return new Token(named(line.substring(0, at).trim(), number), digest(token));
-    }
-
-    private Client named(String name, int number) {
+    private static Client clientOf(SecretLine line) {
+        String name = line.name();
         int colon = name.lastIndexOf(':');
         if (colon < 0) {
             return new Client(name, Role.OPERATE);
         }
         String role = name.substring(colon + 1).trim();
-        return Role.of(role)
+        return Role.of(role.toLowerCase(Locale.ROOT))
                 .map(one -> new Client(name.substring(0, colon).trim(), one))
-                .orElseThrow(() -> refused(
-                        "has the unknown role '" + role + "' in line " + number + ": use one of " + Role.labels()));
+                .orElseThrow(() -> line.invalid("has the unknown role '" + role + "': use one of " + Role.labels()));
+    }
+
+    /**
+     * Returns the first of the tokens with the most rights in the text of a client's file. Such a file may also have
+     * lines with only a token.
+     *
+     * @throws IllegalArgumentException as {@link SecretLine#named} does
+     */
+    public static String strongest(String text) {
+        return Collections.max(
+                        SecretLine.all(text, "TOKEN"),
+                        Comparator.comparing(line -> clientOf(line).role()))
+                .value();
     }
 
     /**
@@ -173,9 +187,5 @@ public final class TokenFile {
 
     private static byte[] digest(String token) {
         return Digests.sha256().digest(token.getBytes(StandardCharsets.UTF_8));
-    }
-
-    private IllegalArgumentException refused(String why) {
-        return new IllegalArgumentException(owner + ": the credentials file " + file + " " + why);
     }
 }

@@ -10,7 +10,7 @@ import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 
 /** The file from which Apache Felix File Install creates an OSGi configuration. */
-record ConfigurationFile(BundleContext context, Path path) {
+public record ConfigurationFile(BundleContext context, Path path) {
 
     /**
      * Returns the file of a configuration, if it has one. The directories that File Install watches are searched first,
@@ -28,15 +28,28 @@ record ConfigurationFile(BundleContext context, Path path) {
                 .map(path -> new ConfigurationFile(context, path));
     }
 
+    /** Reads the file in File Install's encoding. */
+    public ConfigurationText text() throws IOException {
+        String encoding = Objects.toString(context.getProperty("felix.fileinstall.configEncoding"), "ISO-8859-1");
+        return new ConfigurationText(new String(Files.readAllBytes(path), encoding), context::getProperty);
+    }
+
+    /** Reads the file, or returns empty if it is missing or unreadable, which {@link #unread} reports. */
+    Optional<ConfigurationText> textIfReadable() {
+        try {
+            return Optional.of(text());
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
     /** Returns true if the file is readable and currently contains the given settings. */
     boolean yields(Map<String, String> settings) {
-        String encoding = Objects.toString(context.getProperty("felix.fileinstall.configEncoding"), "ISO-8859-1");
-        try {
-            return new ConfigurationText(new String(Files.readAllBytes(path), encoding), context::getProperty)
-                    .yields(settings);
-        } catch (IOException | IllegalArgumentException unreadable) {
-            return false;
-        }
+        return textIfReadable().filter(text -> text.yields(settings)).isPresent();
+    }
+
+    Optional<String> mistake() {
+        return textIfReadable().flatMap(ConfigurationText::mistake);
     }
 
     long modifiedMillis() {
@@ -52,7 +65,6 @@ record ConfigurationFile(BundleContext context, Path path) {
         return new PostponedException(
                 Files.notExists(path)
                         ? "File Install to notice its deletion. If that lasts, restore the file, or restart the container"
-                        : "File Install to read it. If that lasts, check its permissions, write each"
-                                + " backslash as two, and remove keys that differ only in case. After a full disk, touch the file");
+                        : "File Install to read it. If that lasts, check its permissions. After a full disk, touch the file");
     }
 }

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consort.spi.Settings;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 
 /**
@@ -29,6 +30,21 @@ public record ConfigurationVersion(String pid, Optional<Path> file, Map<String, 
         String pid = settings.getOrDefault(Constants.SERVICE_PID, "");
         settings.keySet().removeIf(Settings::isContainerKey);
         return new ConfigurationVersion(pid, file, Map.copyOf(settings));
+    }
+
+    /**
+     * Returns the settings of a component that does not use a {@link ManagedConfiguration}.
+     *
+     * @throws IllegalArgumentException if the configuration's file has a {@linkplain ConfigurationText#mistake mistake}
+     */
+    public static Map<String, String> checkedSettings(BundleContext context, Map<String, ?> properties) {
+        ConfigurationVersion version = of(properties);
+        ConfigurationFile.of(context, version)
+                .flatMap(ConfigurationFile::mistake)
+                .ifPresent(mistake -> {
+                    throw new IllegalArgumentException(version.source() + " " + mistake);
+                });
+        return version.settings();
     }
 
     /** Returns the name of the configuration for messages to the operator, such as {@code etc/org.consort.node.cfg}. */

@@ -20,6 +20,7 @@ import org.osgi.framework.ServiceRegistration;
  *
  * <ul>
  *   <li>A {@linkplain CachedCopy cached copy} from the previous run is not used if its file has changed.
+ *   <li>A version whose file has a {@linkplain ConfigurationText#mistake mistake} never reaches the component.
  *   <li>If a version of the configuration can't be applied, the last good version stays in effect. The failed version
  *       is retried until it succeeds, or another version replaces it.
  *   <li>The reason for a failure is published as a {@link ComponentStatus}. It is never thrown, because Declarative
@@ -44,11 +45,20 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     }
 
     /**
-     * A received version of the configuration, with the state of its file at that moment: the modification time, and
-     * whether the file contained the same settings.
+     * A received version of the configuration, with the state of its file at that moment: the modification time,
+     * whether the file contained the same settings, and its first mistake.
      */
     private record Arrival(
-            ConfigurationVersion version, Optional<ConfigurationFile> file, long modifiedMillis, boolean wasInFile) {}
+            ConfigurationVersion version,
+            Optional<ConfigurationFile> file,
+            long modifiedMillis,
+            boolean wasInFile,
+            Optional<String> mistake) {
+
+        boolean isInFile() {
+            return file.map(own -> own.yields(version.settings())).orElse(true);
+        }
+    }
 
     private final BundleContext context;
     private final Target target;
@@ -59,7 +69,12 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
             1, task -> Daemons.create(task, "consort-configuration"), new ThreadPoolExecutor.DiscardPolicy());
     private final ServiceRegistration<ComponentStatus> status;
 
+    /** The version that Config Admin has delivered last. */
+    private volatile Arrival received;
+
+    /** The last version without a mistake in its file or, until there is one, the first version. */
     private volatile Arrival latest;
+
     private boolean isFromFile = true;
     private long updates;
     private Optional<CachedCopy> unconfirmed;
@@ -78,7 +93,8 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         this.context = context;
         this.target = target;
         this.log = log;
-        latest = arrival(ConfigurationVersion.of(properties));
+        received = arrival(ConfigurationVersion.of(properties));
+        latest = received;
         unconfirmed = CachedCopy.of(context, latest.version);
         report = Optional.of(describe(Severity.WAITING, "is being applied"));
         retries.setKeepAliveTime(1, TimeUnit.SECONDS);
@@ -93,16 +109,25 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         Arrival next = arrival(ConfigurationVersion.of(properties));
         lock.lock();
         try {
-            if (!next.version.settings().equals(latest.version.settings())) {
-                isFromFile = next.wasInFile && next.modifiedMillis != latest.modifiedMillis;
+            if (!next.version.settings().equals(received.version.settings())) {
                 confirm();
                 retrySeconds = 1;
             }
-            latest = next;
-            updates++;
+            receive(next);
             apply();
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void receive(Arrival next) {
+        received = next;
+        if (next.mistake.isEmpty()) {
+            if (!next.version.settings().equals(latest.version.settings())) {
+                isFromFile = next.wasInFile && next.modifiedMillis != latest.modifiedMillis;
+            }
+            latest = next;
+            updates++;
         }
     }
 
@@ -111,7 +136,8 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         lock.lock();
         try {
             if (!retries.isShutdown()) {
-                publish(attempt());
+                Optional<Report> outcome = attempt();
+                publish(received.mistake.map(this::refusal).or(() -> outcome));
             }
         } finally {
             lock.unlock();
@@ -135,8 +161,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
      * because it has no file.
      */
     public boolean isInFile() {
-        Arrival last = latest;
-        return last.file.map(file -> file.yields(last.version.settings())).orElse(true);
+        return latest.isInFile();
     }
 
     /** Returns true if the latest version has a file, and that file is empty (zero bytes). */
@@ -153,8 +178,8 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     }
 
     /**
-     * Returns the number of calls of {@link #update}, including calls with unchanged settings. Only the target may call
-     * this method.
+     * Returns the number of updates whose file had no mistake, including those with unchanged settings. Only the target
+     * may call this method.
      */
     public long updates() {
         return updates;
@@ -162,18 +187,31 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
 
     private Arrival arrival(ConfigurationVersion version) {
         Optional<ConfigurationFile> file = ConfigurationFile.of(context, version);
+        Optional<ConfigurationText> text = file.flatMap(ConfigurationFile::textIfReadable);
         return new Arrival(
                 version,
                 file,
                 file.map(ConfigurationFile::modifiedMillis).orElse(0L),
-                file.filter(own -> own.yields(version.settings())).isPresent());
+                text.filter(own -> own.yields(version.settings())).isPresent(),
+                text.flatMap(ConfigurationText::mistake));
     }
 
     private Optional<Report> attempt() {
         try {
-            latest = unconfirmed.map(CachedCopy::current).map(this::arrival).orElse(latest);
+            unconfirmed.map(CachedCopy::current).map(this::arrival).ifPresent(current -> {
+                received = current;
+                latest = current;
+            });
             confirm();
-            return target.apply(latest.version.settings()).map(notice -> describe(Severity.NOTICE, notice));
+            if (received.mistake.isPresent()) {
+                // File Install delivers no update if a correction leaves the values as they are.
+                Optional.of(arrival(received.version))
+                        .filter(Arrival::wasInFile)
+                        .ifPresent(this::receive);
+            }
+            return latest.mistake.isPresent()
+                    ? Optional.empty()
+                    : target.apply(latest.version.settings()).map(notice -> describe(Severity.NOTICE, notice));
         } catch (PostponedException e) {
             return Optional.of(waiting(e));
         } catch (RuntimeException | LinkageError e) {
@@ -194,6 +232,10 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     private void confirm() {
         unconfirmed.ifPresent(CachedCopy::confirm);
         unconfirmed = Optional.empty();
+    }
+
+    private Report refusal(String mistake) {
+        return describe(Severity.ERROR, mistake);
     }
 
     private Report waiting(PostponedException reason) {
@@ -220,11 +262,16 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
 
     @Override
     public Optional<Report> report() {
-        // Report a changed file that has not been applied, because File Install only writes a log message when it
-        // rejects a file.
-        return report.filter(own -> own.severity() != Severity.NOTICE).isEmpty() && latest.wasInFile && !isInFile()
-                ? latest.file.map(file -> waiting(file.unread()))
-                : report;
+        // Look at the file again, because File Install only writes a log message when it rejects a file, and says
+        // nothing if a mistake leaves the values as they are.
+        Arrival last = received;
+        Optional<Report> known = report;
+        boolean isUnread =
+                known.filter(own -> own.severity() != Severity.NOTICE).isEmpty() && last.wasInFile && !last.isInFile();
+        return last.file
+                .flatMap(ConfigurationFile::mistake)
+                .map(this::refusal)
+                .or(() -> isUnread ? last.file.map(file -> waiting(file.unread())) : known);
     }
 
     /** Unregisters the status service. After this method returns, the target is no longer called. */

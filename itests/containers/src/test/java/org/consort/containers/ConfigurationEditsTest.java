@@ -8,7 +8,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -67,7 +66,10 @@ class ConfigurationEditsTest extends ContainerFixture {
         refused(GROUP, "abstractions = database", "listed in 'abstractions'");
         refused(GROUP, "name = tset", "can't be renamed");
         refused(TCP, "name = fast", "can't be renamed");
-        refused(GROUP, "Protocol = quorum", "waits for File Install");
+        refused(GROUP, "Protocol = quorum", "repeats the key 'protocol'");
+        refused(GROUP, "quorum.storage = durable", "has no effect, because the protocol is ring");
+        refused(GROUP, "seeds = ${env:CONSORT_NOT_SET}", "which is not set");
+        refused(TCP, "bind = 127.0.0.1 # local", "has a comment after the value of 'bind'");
         for (TestHome home : edited) {
             Files.delete(file(home, GROUP));
         }
@@ -107,10 +109,12 @@ class ConfigurationEditsTest extends ContainerFixture {
             append(home, TCP, "port = " + home.port());
             append(home, GROUP, "protocol = quorum\nsuspicion.timeout.ms = 8000");
             // File Install reads nothing until the start level is raised.
+            Path framework = home.folder().resolve("etc/container.properties");
             Files.writeString(
-                    home.folder().resolve("etc/container.properties"),
-                    "felix.fileinstall.noInitialDelay=false\nfelix.fileinstall.active.level=11\n",
-                    StandardOpenOption.APPEND);
+                    framework,
+                    TestHome.withLines(
+                            Files.readString(framework),
+                            "felix.fileinstall.noInitialDelay=false\nfelix.fileinstall.active.level=11"));
             EmbeddedContainer node = start(home);
             node.awaitOutput(STATUS, NODE + ".cfg waits for File Install");
             node.awaitOutput(STATUS, TCP + ".cfg waits for File Install");
@@ -209,7 +213,7 @@ class ConfigurationEditsTest extends ContainerFixture {
         write(file(home, TCP), "");
         node.awaitOutput(STATUS, "it is empty");
         try (ServerSocket taken = new ServerSocket(home.port(), 1, InetAddress.getByName("127.0.0.2"))) {
-            write(file(home, TCP), tcp + "bind = 127.0.0.2");
+            write(file(home, TCP), TestHome.withLines(tcp, "bind = 127.0.0.2"));
             node.awaitOutput(STATUS, "cannot listen on 127.0.0.2:" + taken.getLocalPort());
         }
         node.awaitService("org.consort.spi.transport.Transport", "(consort.address=127.0.0.2:*)");
@@ -223,6 +227,39 @@ class ConfigurationEditsTest extends ContainerFixture {
         write(file(home, TCP), tcp);
         node.awaitOutput(STATUS, "\"healthy\":true");
         assertEquals(-1, node.shell(STATUS).indexOf("gone"));
+    }
+
+    @Test
+    void a_mistake_that_does_not_change_the_values_is_reported_until_it_is_corrected() throws Exception {
+        TestHome home = singleHome();
+        write(file(home, GROUP), "name = test\nseeds = ${env:CONSORT_NOT_SET}");
+        EmbeddedContainer node = start(home);
+        node.awaitOutput(STATUS, "which is not set");
+        assertEquals(-1, node.shell(STATUS).indexOf("ACTIVE"));
+
+        write(file(home, GROUP), "name = test\nseeds = ${env:CONSORT_NOT_SET:-}");
+        node.awaitOutput(STATUS, "\"healthy\":true");
+
+        write(file(home, GROUP), "seeds = 127.0.0.1:9\nname = test\nseeds =");
+        node.awaitOutput(STATUS, "line 3 repeats the key 'seeds' of line 1");
+    }
+
+    @Test
+    void a_group_that_has_left_the_protocol_of_its_file_rejoins_and_restarts() throws Exception {
+        form("a");
+        TestHome home = homes.get(0);
+        edited = homes;
+        edit(GROUP, "ring.window.bytes = 64KiB");
+        awaitStack("ring{window.bytes=64KiB} over tcp");
+        refused(GROUP, "protocol = QUORUM", "remove all settings ring.*");
+
+        running.get(home).shell("consort:stack set quorum storage=durable");
+        awaitStack("quorum{storage=durable} over tcp");
+        edit(GROUP, "suspicion.timeout.ms = 9s");
+        awaitTimeout("PT9S");
+        running.get(home).close();
+        start(home);
+        awaitStack("quorum{storage=durable} over tcp");
     }
 
     private void form(String... names) throws Exception {
@@ -317,13 +354,10 @@ class ConfigurationEditsTest extends ContainerFixture {
         }
     }
 
-    /**
-     * Appends lines to a configuration file and returns its previous text. If a key occurs more than once, the last
-     * line wins.
-     */
+    /** Adds lines to a configuration file, as {@link TestHome#withLines} does, and returns its previous text. */
     private String append(TestHome home, String pid, String lines) throws IOException {
         String before = Files.readString(file(home, pid));
-        write(file(home, pid), before + lines + "\n");
+        write(file(home, pid), TestHome.withLines(before, lines));
         return before;
     }
 

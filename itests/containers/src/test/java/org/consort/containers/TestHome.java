@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Pattern;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.processes.Await;
 import org.consort.processes.NodeProcess;
@@ -93,12 +94,20 @@ record TestHome(Path folder, String name, String address) {
         addToGroup("transport = " + transport);
     }
 
-    /** Appends lines to the group's configuration file. */
+    /** Adds lines to the group's configuration file, as {@link #withLines} does. */
     void addToGroup(String... lines) throws IOException {
-        List<String> all =
-                new ArrayList<>(Files.readAllLines(folder.resolve("etc/org.consort.group-" + GROUP + ".cfg")));
-        all.addAll(List.of(lines));
-        configure("org.consort.group-" + GROUP, all.toArray(String[]::new));
+        String text = Files.readString(folder.resolve("etc/org.consort.group-" + GROUP + ".cfg"));
+        configure("org.consort.group-" + GROUP, withLines(text, String.join("\n", lines)));
+    }
+
+    /** Returns the text of a configuration with more lines, which replace earlier lines with the same keys. */
+    static String withLines(String text, String lines) {
+        String rest = text;
+        for (String line : lines.lines().filter(each -> each.contains("=")).toList()) {
+            String key = line.substring(0, line.indexOf('=')).strip();
+            rest = rest.replaceAll("(?m)^" + Pattern.quote(key) + " *=.*\\R?", "");
+        }
+        return rest + lines + "\n";
     }
 
     /** Copies a bundle into {@code deploy/}. */

@@ -104,7 +104,8 @@ public final class ConsortNode implements Node {
     }
 
     @Override
-    public Group join(GroupSettings group, ModelFactory... own) {
+    public Group join(GroupSettings written, ModelFactory... own) {
+        GroupSettings group = written.protocol(modules.protocolType(written.protocol()));
         return join(group, () -> {
             GroupValidation.requireProtocol(group, modules);
             return request(group, own);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Member;
@@ -27,6 +28,9 @@ import org.consort.spi.protocol.ProtocolFactory;
  */
 record GroupValidation(HostSettings host, List<ModelFactory> models) {
 
+    /** Finds text after a seed's port, or a setting that a backslash has joined to the seeds. */
+    private static final Pattern NOT_ONE_SEED = Pattern.compile(":[0-9]+[\\s;]|^[\\w.]+\\s*=");
+
     /**
      * Validates all settings except those of the models, which a model validates when it is created. The protocol's
      * settings are validated if the protocol is installed.
@@ -42,6 +46,7 @@ record GroupValidation(HostSettings host, List<ModelFactory> models) {
         prefixes.addAll(models.keySet());
         own.forEach(factory -> prefixes.add(factory.name()));
         HostSettings host = HostSettings.of(group, prefixes);
+        checkSeeds(group);
 
         List<String> unused = new ArrayList<>();
         if (!host.abstractions().isEmpty()) {
@@ -68,7 +73,8 @@ record GroupValidation(HostSettings host, List<ModelFactory> models) {
      *
      * @throws IllegalArgumentException as {@link #of} does, or if the protocol is not installed
      */
-    static void checkAll(GroupSettings group, ModuleRegistry modules) {
+    static void checkAll(GroupSettings written, ModuleRegistry modules) {
+        GroupSettings group = written.protocol(modules.protocolType(written.protocol()));
         requireProtocol(group, modules);
         // A model must not call its group while it is created, so no real group is needed.
         Group absent = (Group) Proxy.newProxyInstance(
@@ -99,6 +105,15 @@ record GroupValidation(HostSettings host, List<ModelFactory> models) {
     /** Returns the settings of a protocol or a model, without their prefix. */
     static Settings settingsOf(GroupSettings group, String module) {
         return new Settings("group " + group.name(), group.settings()).under(module);
+    }
+
+    private static void checkSeeds(GroupSettings group) {
+        for (String seed : group.seeds()) {
+            if (NOT_ONE_SEED.matcher(seed).find()) {
+                throw new IllegalArgumentException("group " + group.name() + ": seed '" + seed
+                        + "' is not one address: separate the seeds with commas");
+            }
+        }
     }
 
     private static void requireInstalled(GroupSettings group, List<String> listed, Collection<String> installed) {

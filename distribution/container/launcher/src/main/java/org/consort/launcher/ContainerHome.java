@@ -4,8 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Properties;
+import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.internal.osgi.ConfigurationText;
 import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TextFile;
 
@@ -68,12 +69,13 @@ record ContainerHome(Path base, Path folder) {
             throw new IOException("cannot read " + path
                     + ": is this the home of a container? 'bin/consort start --home DIR' creates one");
         }
-        Properties file = TextFile.properties(path);
-        file.stringPropertyNames().forEach(name -> settings.put(name, expand(file.getProperty(name))));
+        ConfigurationText text = new ConfigurationText(
+                TextFile.read(path), name -> settings.getOrDefault(name, System.getProperty(name)));
+        Optional<String> mistake = text.mistake();
+        if (mistake.isPresent()) {
+            throw new IOException(path + " " + mistake.get());
+        }
+        settings.putAll(text.values());
         return settings;
-    }
-
-    private String expand(String value) {
-        return value.replace("${consort.home}", folder.toString()).replace("${consort.base}", base.toString());
     }
 }

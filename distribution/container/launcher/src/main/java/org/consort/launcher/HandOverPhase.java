@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consort.internal.Quantities;
 import org.consort.launcher.client.HandOver;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -47,15 +48,18 @@ final class HandOverPhase {
      * @throws IllegalArgumentException if the time limit is invalid
      */
     HandOverPhase(BundleContext context, Path home) throws IOException {
-        String millis = Objects.requireNonNullElse(context.getProperty(LIMIT_PROPERTY), "90000")
+        String text = Objects.requireNonNullElse(context.getProperty(LIMIT_PROPERTY), "90s")
                 .strip();
-        if (!millis.matches("\\d{1,8}") || Long.parseLong(millis) < 10_000) {
-            throw new IllegalArgumentException(LIMIT_PROPERTY + " in etc/container.properties is '" + millis
-                    + "', but must be from 10000 to 99999999");
+        long millis = text.matches("\\d{1,8}")
+                ? Long.parseLong(text)
+                : Quantities.MILLIS.parse(text).orElse(0);
+        if (millis < 10_000 || millis > 99_999_999) {
+            throw new IllegalArgumentException(LIMIT_PROPERTY + " in etc/container.properties is '" + text
+                    + "', but must be from 10000 to 99999999, or in that range " + Quantities.MILLIS.form());
         }
         this.context = context;
         this.home = home;
-        this.limit = Duration.ofMillis(Long.parseLong(millis));
+        this.limit = Duration.ofMillis(millis);
         Files.deleteIfExists(home.resolve(HandOver.SKIP_FILE));
         Files.deleteIfExists(home.resolve(HandOver.PROGRESS_FILE));
     }

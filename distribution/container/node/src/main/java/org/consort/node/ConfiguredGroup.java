@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -126,7 +127,9 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         retry();
     }
 
-    private Optional<String> reconcile(Map<String, String> next) {
+    private Optional<String> reconcile(Map<String, String> written) {
+        Map<String, String> next = new TreeMap<>(written);
+        next.computeIfPresent("protocol", (key, type) -> node.modules().protocolType(type));
         if (node.orphans.containsValue(this)) {
             if (System.nanoTime() - orphanUntilNanos < 0 || !node.orphans.remove(name(), this)) {
                 throw new PostponedException(

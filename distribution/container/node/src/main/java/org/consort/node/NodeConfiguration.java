@@ -1,8 +1,6 @@
 package org.consort.node;
 
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,7 +9,6 @@ import java.util.function.Function;
 import org.consort.NodeSettings;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
-import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -42,7 +39,6 @@ import org.slf4j.LoggerFactory;
 public final class NodeConfiguration {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeConfiguration.class);
-    private static final List<String> KNOWN = List.of("name", "properties", "data");
 
     /**
      * The configuration in effect. This service outlives the component, so that a deleted file does not stop the node.
@@ -90,10 +86,8 @@ public final class NodeConfiguration {
 
     private Optional<String> apply(Map<String, String> next) {
         deferred = next.equals(deferred) ? deferred : Map.of();
-        Settings given = new Settings(ConsortMetaType.NODE, next).allow(KNOWN);
         Accepted wanted = new Accepted(
-                new NodeSettings(GroupConfiguration.name(next), properties(given.text("properties", "")), Map.of()),
-                dataDirectory(given.text("data", ""), bundles::getProperty));
+                NodeConfigurationReader.read(next), dataDirectory(next.getOrDefault("data", ""), bundles::getProperty));
         ServiceReference<Accepted> reference = bundles.getServiceReference(Accepted.class);
         if (reference != null) {
             Accepted present = bundles.getService(reference);
@@ -148,18 +142,5 @@ public final class NodeConfiguration {
             throw new IllegalArgumentException("org.consort.node: the data directory " + data + " is in " + cache
                     + ", which is deleted when the container is cleaned: choose another directory");
         }
-    }
-
-    private static Map<String, String> properties(String pairs) {
-        Map<String, String> map = new LinkedHashMap<>();
-        for (String pair : Settings.items(pairs)) {
-            int at = pair.indexOf('=');
-            if (at < 1) {
-                throw new IllegalArgumentException(
-                        "org.consort.node: 'properties' has '" + pair + "'; write key=value");
-            }
-            map.put(pair.substring(0, at).trim(), pair.substring(at + 1).trim());
-        }
-        return map;
     }
 }

@@ -2,15 +2,13 @@ package org.consort.shell;
 
 import java.io.File;
 import java.io.IOException;
-import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.stream.Stream;
+import org.consort.internal.osgi.ConfigurationFile;
 import org.consort.shell.Problems.Problem;
+import org.osgi.framework.BundleContext;
 
 /**
  * Finds Consort's files in {@code etc/} that are unreadable or have not been applied. File Install only writes a log
@@ -21,7 +19,7 @@ final class ConfigurationFiles {
     private ConfigurationFiles() {}
 
     /** Compares the files with the PIDs that Config Admin has. */
-    static List<Problem> problems(Path etc, List<String> pids) {
+    static List<Problem> problems(BundleContext context, Path etc, List<String> pids) {
         File[] files =
                 etc.toFile().listFiles((folder, name) -> name.startsWith("org.consort.") && name.endsWith(".cfg"));
         if (files == null) {
@@ -29,26 +27,22 @@ final class ConfigurationFiles {
         }
         return Stream.of(files)
                 .sorted()
-                .flatMap(file -> problem(file, pids).stream())
+                .flatMap(file -> problem(context, file, pids).stream())
                 .toList();
     }
 
-    private static Optional<Problem> problem(File file, List<String> pids) {
+    private static Optional<Problem> problem(BundleContext context, File file, List<String> pids) {
         String name = "etc/" + file.getName();
-        Properties settings = new Properties();
         try {
-            String text = new String(Files.readAllBytes(file.toPath()), StandardCharsets.UTF_8);
-            settings.load(new StringReader(text.replaceFirst("^\ufeff", "")));
+            Optional<String> mistake =
+                    new ConfigurationFile(context, file.toPath()).text().mistake();
+            if (mistake.isPresent()) {
+                return Optional.of(new Problem(name + " " + mistake.get(), true));
+            }
         } catch (IOException e) {
             return Optional.of(new Problem(
                     name + " can't be read: " + e + ". Correct its owner and permissions, then touch it to reload it",
                     true));
-        } catch (IllegalArgumentException e) {
-            return Optional.of(new Problem(
-                    name + " can't be read: " + e.getMessage() + " Write each backslash as two backslashes", true));
-        }
-        if (settings.toString().contains("\ufffd")) {
-            return Optional.of(new Problem(name + " has a setting that is not UTF-8: save it as UTF-8", true));
         }
         return pids.contains(file.getName().replaceFirst("\\.cfg$", "").replaceFirst("-", "~"))
                 ? Optional.empty()

@@ -179,7 +179,7 @@ public final class Problems {
         List<String> pids = configurations("(service.pid=" + OURS + "*)").stream()
                 .map(Configuration::getPid)
                 .toList();
-        return ConfigurationFiles.problems(Path.of(home, "etc"), pids);
+        return ConfigurationFiles.problems(context, Path.of(home, "etc"), pids);
     }
 
     /** Omits the transient problems of any component that also has a lasting problem. */

@@ -10,8 +10,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consort.internal.PrivateFile;
+import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.ConfigurationAdmin;
 
 /** The node's settings for features. All of them are optional. */
@@ -46,7 +48,8 @@ final class DeployerSettings {
     static DeployerSettings read(ConfigurationAdmin admin, BundleContext context) throws IOException {
         Map<String, Object> values = FeatureConfigurations.list(admin, "(service.pid=" + PID + ")").stream()
                 .findFirst()
-                .map(FeatureConfigurations::values)
+                .<Map<String, Object>>map(found -> Map.copyOf(
+                        ConfigurationVersion.checkedSettings(context, FrameworkUtil.asMap(found.getProperties()))))
                 .orElse(Map.of());
         return new DeployerSettings(values, home(context));
     }

@@ -10,12 +10,12 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.commands.CommandLine;
+import org.consort.host.base.security.SecuritySettings;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.HomeFolders;
 import org.consort.launcher.client.TextFile;
@@ -81,15 +81,10 @@ record CreateCommand(Path base, Path home, CommandLine line) {
         if (!Files.isRegularFile(source) || !Files.isReadable(source)) {
             throw new IOException("can't read secrets in " + source);
         }
-        List<String> secrets = TextFile.read(source)
-                .lines()
-                .map(String::strip)
-                .filter(each -> !each.isEmpty() && !each.startsWith("#"))
-                .toList();
-        if (secrets.isEmpty() || !secrets.stream().allMatch(each -> each.matches("[\\w.-]{1,64}\\s*=\\s*\\S.{31,}"))) {
-            throw new IOException(
-                    source
-                            + " must have NAME = SECRET lines, with a name of letters, digits and . _ -, and a secret of at least 32 characters: 'openssl rand -hex 32' generates one");
+        try {
+            SecuritySettings.checkSecrets(TextFile.read(source), source);
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
         }
         draft.set(GROUP, Map.of("security", "encrypted"));
         // Keep the secrets file outside etc, because etc may be mounted read-only and belong to another user.

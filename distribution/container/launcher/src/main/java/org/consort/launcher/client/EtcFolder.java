@@ -4,14 +4,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consort.internal.osgi.ConfigurationText;
+import org.consort.spi.Settings;
 
 /**
  * The files in the {@code etc} folder of a home. Each call reads them again.
@@ -21,6 +23,7 @@ import java.util.stream.Stream;
 public record EtcFolder(Path home) {
 
     private static final String SUFFIX = ".cfg";
+    private static final String FRAMEWORK = "container.properties";
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*)}");
 
     /** Whether this home has an {@code etc} folder. */
@@ -28,15 +31,49 @@ public record EtcFolder(Path home) {
         return Files.isDirectory(folder());
     }
 
-    /** Returns the settings of a configuration; empty if its file does not exist. */
+    /**
+     * Returns the settings of a configuration that have a value; empty if its file does not exist. A mistake in the
+     * file causes no exception, because a running container keeps its last valid settings, and must stay operable.
+     */
     public Map<String, String> read(String pid) throws IOException {
-        Map<String, String> all = new TreeMap<>();
-        Path file = file(pid);
-        if (Files.exists(file)) {
-            Properties properties = TextFile.properties(file);
-            properties.stringPropertyNames().forEach(key -> all.put(key, resolved(properties.getProperty(key, ""))));
-        }
+        Map<String, String> all = Files.exists(file(pid)) ? text(pid).values() : new TreeMap<>();
+        all.entrySet().removeIf(each -> each.getValue().isEmpty() || Settings.isContainerKey(each.getKey()));
         return all;
+    }
+
+    /** Reads the file of a configuration, with the variables that a container started from here would have. */
+    public ConfigurationText text(String pid) throws IOException {
+        Map<String, String> variables = systemVariables();
+        if (Files.isReadable(folder().resolve(FRAMEWORK))) {
+            variables.putAll(framework().values());
+        }
+        return parse(file(pid), variables);
+    }
+
+    /** Reads {@code container.properties}. */
+    public ConfigurationText framework() throws IOException {
+        return parse(folder().resolve(FRAMEWORK), systemVariables());
+    }
+
+    private Map<String, String> systemVariables() throws IOException {
+        Map<String, String> variables = new HashMap<>();
+        for (String option : ContainerProcess.userOptions(home)) {
+            String[] parts = option.split("=", 2);
+            if (option.startsWith("-D") && parts.length == 2) {
+                variables.put(parts[0].substring(2), parts[1]);
+            }
+        }
+        variables.put("consort.home", home.toAbsolutePath().toString());
+        variables.put("env:CONSORT_HOME", home.toAbsolutePath().toString());
+        return variables;
+    }
+
+    private static ConfigurationText parse(Path file, Map<String, String> variables) throws IOException {
+        if (!Files.isReadable(file)) {
+            throw new IOException(file + " can't be read: check its owner and permissions");
+        }
+        return new ConfigurationText(
+                TextFile.read(file), name -> variables.getOrDefault(name, System.getProperty(name)));
     }
 
     /** Returns a value with its references to environment variables replaced, as the container does. */
@@ -66,17 +103,19 @@ public record EtcFolder(Path home) {
         List<String> lines =
                 new ArrayList<>(Files.exists(file) ? TextFile.read(file).lines().toList() : List.of());
         values.forEach((key, value) -> {
-            Pattern own = Pattern.compile("^#* *" + Pattern.quote(key) + " *=.*");
-            int at = 0;
-            while (at < lines.size() && !own.matcher(lines.get(at)).matches()) {
-                at++;
-            }
+            // Prefer the line that sets the key to an example in a comment, so that the key is not repeated.
+            int at = indexOf(lines, "\\s*" + Pattern.quote(key) + "[\\s=:].*");
+            at = at < lines.size() ? at : indexOf(lines, "#+ *" + Pattern.quote(key) + " *=.*");
             if (at == lines.size()) {
                 lines.add("");
             }
             lines.set(at, key + " = " + value);
         });
         Files.write(file, lines);
+    }
+
+    private static int indexOf(List<String> lines, String pattern) {
+        return (int) lines.stream().takeWhile(line -> !line.matches(pattern)).count();
     }
 
     /**

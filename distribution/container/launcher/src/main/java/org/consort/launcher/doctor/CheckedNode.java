@@ -148,21 +148,25 @@ record CheckedNode(
         }
     }
 
+    /** Resolves relative paths against the home, which is the container's working directory. */
+    private static void resolvePaths(Map<String, String> settings, Path home) {
+        for (String key : List.of("security.secrets", "tls.keystore", "tls.truststore", "tls.password")) {
+            settings.computeIfPresent(key, (name, value) -> home.resolve(value).toString());
+        }
+    }
+
     static CheckedNode of(Path home, Optional<ProcessHandle> process) throws IOException {
         EtcFolder etc = new EtcFolder(home);
         List<Group> groups = new ArrayList<>();
         for (String file : etc.startingWith("org.consort.group-")) {
             Map<String, String> settings = new TreeMap<>(withLastStack(etc.read(file), home));
-            // Resolve a relative path against the home, which is the container's working directory.
-            settings.computeIfPresent(
-                    "security.secrets",
-                    (name, value) ->
-                            value.isEmpty() ? value : home.resolve(value).toString());
+            resolvePaths(settings, home);
             groups.add(Group.of(file, settings));
         }
         Map<String, Port> transports = new TreeMap<>();
         for (String file : etc.startingWith("org.consort.transport.")) {
             Map<String, String> settings = etc.read(file);
+            resolvePaths(settings, home);
             String type = file.substring("org.consort.transport.".length()).replaceFirst("-.*", "");
             transports.put(settings.getOrDefault("name", type), new Port(file, type, settings));
         }

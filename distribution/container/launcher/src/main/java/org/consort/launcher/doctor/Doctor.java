@@ -33,7 +33,8 @@ public final class Doctor {
         }
 
         Optional<ProcessHandle> process = ContainerProcess.in(home);
-        List<Finding> unreadable = FileChecks.unreadable(home);
+        // A running container reports its files itself, and may have other variables than this process.
+        List<Finding> unreadable = process.isPresent() ? List.of() : FileChecks.unreadable(home);
         if (!unreadable.isEmpty()) {
             unreadable.forEach(Doctor::print);
             return PROBLEMS_FOUND;
@@ -70,7 +71,9 @@ public final class Doctor {
      */
     static List<Finding> findings(CheckedNode node, List<String> outcomes) throws IOException, InterruptedException {
         List<Finding> found = new ArrayList<>(FileChecks.read(node));
-        if (!node.name().isEmpty()) {
+        List<Finding> invalid = node.runs() ? List.of() : FileChecks.nodeSettings(node);
+        found.addAll(invalid);
+        if (!node.name().isEmpty() && invalid.isEmpty()) {
             NetworkChecks network = new NetworkChecks(node);
             network.run();
             found.addAll(network.found());

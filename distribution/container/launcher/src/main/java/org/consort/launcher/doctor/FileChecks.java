@@ -1,6 +1,7 @@
 package org.consort.launcher.doctor;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.TreeMap;
 import javax.xml.XMLConstants;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -17,9 +20,13 @@ import javax.xml.parsers.ParserConfigurationException;
 import org.consort.GroupSettings;
 import org.consort.host.JvmNodeFactory;
 import org.consort.internal.PrivateFile;
+import org.consort.internal.TokenFile;
+import org.consort.internal.osgi.ConfigurationText;
 import org.consort.launcher.client.EtcFolder;
-import org.consort.launcher.client.TextFile;
 import org.consort.node.GroupConfiguration;
+import org.consort.node.NodeConfigurationReader;
+import org.consort.spi.Settings;
+import org.consort.spi.transport.TransportFactory;
 import org.xml.sax.SAXException;
 
 /** The checks that need only the files of a home. */
@@ -64,39 +71,66 @@ final class FileChecks {
 
     /** Finds the configuration files that cannot be read. The other checks depend on these files. */
     static List<Finding> unreadable(Path home) throws IOException {
-        return new EtcFolder(home)
-                .startingWith("org.consort.").stream()
-                        .flatMap(pid -> checkSyntax(home.resolve("etc/" + pid + ".cfg")).stream())
-                        .toList();
+        EtcFolder etc = new EtcFolder(home);
+        List<Finding> found = new ArrayList<>();
+        for (String pid : etc.startingWith("org.consort.")) {
+            checkSyntax("etc/" + pid + ".cfg", () -> etc.text(pid)).ifPresent(found::add);
+        }
+        return found;
     }
 
     /** Checks the settings of a group as a container does. */
     static Optional<Finding> settings(Path home, CheckedNode.Group group) {
         String[] deployed = home.resolve("deploy").toFile().list((folder, name) -> name.endsWith(".jar"));
-        try {
-            // Skip the checks that only a running container can make: it alone can resolve ${...} properties and load
-            // the modules in deploy/.
-            if (!group.name().contains("${")) {
-                GroupSettings settings =
-                        GroupConfiguration.read(GroupConfiguration.atStart(group.settings(), home.resolve("data")));
-                if ((deployed == null || deployed.length == 0)
-                        && !group.settings().toString().contains("${")) {
-                    JvmNodeFactory.check(settings);
+        return refusal(group.file(), () -> {
+            GroupSettings settings =
+                    GroupConfiguration.read(GroupConfiguration.atStart(group.settings(), home.resolve("data")));
+            // Only a running container can load the modules in deploy/.
+            if (deployed == null || deployed.length == 0) {
+                JvmNodeFactory.check(settings);
+            }
+        });
+    }
+
+    /** Checks the settings of the node and of all its transports as a container does. */
+    static List<Finding> nodeSettings(CheckedNode node) throws IOException {
+        List<Finding> found = new ArrayList<>();
+        Map<String, String> own = new EtcFolder(node.home()).read("org.consort.node");
+        if (!own.isEmpty()) {
+            refusal("org.consort.node", () -> NodeConfigurationReader.read(own)).ifPresent(found::add);
+        }
+        for (TransportFactory factory : ServiceLoader.load(TransportFactory.class)) {
+            for (CheckedNode.Port port : node.transports().values()) {
+                Map<String, String> settings = new TreeMap<>(port.settings());
+                settings.remove("name");
+                if (port.type().equals(factory.type())) {
+                    refusal(port.file(), () -> factory.validate(new Settings("transport " + port.type(), settings)))
+                            .ifPresent(found::add);
                 }
             }
+        }
+        return found;
+    }
+
+    private static Optional<Finding> refusal(String pid, Runnable validation) {
+        try {
+            validation.run();
             return Optional.empty();
-        } catch (IllegalArgumentException e) {
-            return Optional.of(new Finding(String.valueOf(e.getMessage()), "correct etc/" + group.file() + ".cfg"));
+        } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
+            return Optional.of(new Finding(String.valueOf(e.getMessage()), "correct etc/" + pid + ".cfg"));
         }
     }
 
-    private static Optional<Finding> checkSyntax(Path file) {
+    private interface Source {
+        ConfigurationText read() throws IOException;
+    }
+
+    private static Optional<Finding> checkSyntax(String name, Source file) {
+        String remedy = "correct the file, then run the doctor again";
         try {
-            TextFile.properties(file);
-            return Optional.empty();
+            return file.read().mistake().map(mistake -> new Finding(name + " " + mistake, remedy));
         } catch (IOException e) {
-            return Optional.of(
-                    new Finding(String.valueOf(e.getMessage()), "correct the file, then run the doctor again"));
+            return Optional.of(new Finding(String.valueOf(e.getMessage()), remedy));
         }
     }
 
@@ -108,7 +142,8 @@ final class FileChecks {
         Path etc = node.home().resolve("etc");
         Path container = etc.resolve("container.properties");
         if (Files.exists(container)) {
-            checkSyntax(container).ifPresent(found::add);
+            checkSyntax("etc/container.properties", new EtcFolder(node.home())::framework)
+                    .ifPresent(found::add);
         }
         Path logging = etc.resolve("logback.xml");
         if (Files.isReadable(logging)) {
@@ -161,8 +196,21 @@ final class FileChecks {
         String http = "org.consort.http";
         Map<String, String> settings = new EtcFolder(node.home()).read(http);
         // A missing credentials file is not a problem, because the first start creates it.
-        if (Files.exists(node.home().resolve(settings.getOrDefault("credentials", "")))) {
+        Path tokens = node.home().resolve(settings.getOrDefault("credentials", ""));
+        if (Files.isRegularFile(tokens)) {
+            int before = found.size();
             checkSecret(http, settings, "credentials");
+            if (found.size() == before) {
+                checkTokens(tokens, http);
+            }
+        }
+    }
+
+    private void checkTokens(Path file, String pid) {
+        try {
+            TokenFile.read(file, pid, laterError -> {});
+        } catch (IllegalArgumentException e) {
+            found.add(new Finding(String.valueOf(e.getMessage()), "correct " + file));
         }
     }
 

@@ -38,6 +38,7 @@ final class RunningChecks {
                     "wait: the HTTP server starts when the groups have formed, or after ten seconds"),
             List.of("opens when the groups have formed", "wait: this takes at most ten seconds"),
             List.of("to become writable", "make the data directory writable, or free some disk space"),
+            List.of(".cfg can't be read", "correct that file"),
             List.of("waits for another member", "start another member, or undo the edit"),
             List.of(".cfg waits for", "wait; if it lasts, provide what it waits for, or correct that file"),
             List.of(

@@ -1,6 +1,7 @@
 package org.consort.launcher.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -21,7 +22,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import org.consort.GroupSettings;
 import org.consort.MemberId;
+import org.consort.Node;
+import org.consort.NodeSettings;
 import org.consort.launcher.FreePorts;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
@@ -358,6 +362,52 @@ class DoctorTest {
         write("org.consort.transport.tcp-main", "prot = 7800", "port = 0");
 
         assertFinds("unknown setting 'prot'; closest match: 'port'");
+    }
+
+    @Test
+    void reports_mistakes_in_the_nodes_file_and_in_a_transport_that_no_group_uses() throws Exception {
+        node(freeAddress());
+        write("org.consort.node", "name = d", "propertis = a=1");
+        assertFinds("closest match: 'properties'", "org.consort.node.cfg");
+
+        node(freeAddress());
+        write("org.consort.transport.tcp-spare", "name = spare", "port = 78OO");
+        assertFinds("'port' is '78OO'", "tcp-spare.cfg");
+    }
+
+    @Test
+    void resolves_variables_as_the_container_does_and_reports_one_that_is_not_set() throws Exception {
+        node(freeAddress());
+        Files.writeString(home.resolve("etc/container.properties"), "stack = ${kind}");
+        Files.writeString(home.resolve("etc/jvm.options"), "-Dkind=rign");
+        write("org.consort.group-main", "name = main", "protocol = ${stack}", "x.y = ${env:CONSORT_HOME}");
+        assertEquals(List.of(), FileChecks.unreadable(home));
+        assertFinds("no protocol 'rign'");
+
+        write("org.consort.group-main", "name = main", "seeds = ${env:CONSORT_NOT_SET}");
+        assertTrue(FileChecks.unreadable(home).toString().contains("CONSORT_NOT_SET}, which is not set"));
+    }
+
+    @Test
+    void reports_a_token_that_the_http_server_would_refuse() throws Exception {
+        node(freeAddress());
+        Path tokens = Files.writeString(Files.createTempFile(home, "tokens", ""), "a = '" + "x".repeat(32) + "'");
+        write("org.consort.http", "port = " + FreePorts.next(), "credentials = " + tokens);
+
+        assertFinds("line 1 has quotes");
+    }
+
+    @Test
+    void a_node_in_a_plain_jvm_also_refuses_a_mistake_in_a_transport_that_no_group_uses() {
+        NodeSettings settings = NodeSettings.named("a")
+                .data(home)
+                .with("tcp", "port", "0")
+                .with("spare", "type", "tcp")
+                .with("spare", "prot", "1");
+        try (Node node = Node.start(settings)) {
+            Exception refusal = assertThrows(IllegalArgumentException.class, () -> node.join(GroupSettings.named("g")));
+            assertTrue(refusal.toString().contains("transport spare: unknown setting 'prot'"), refusal::toString);
+        }
     }
 
     @Test

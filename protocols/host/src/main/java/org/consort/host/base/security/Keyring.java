@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.consort.internal.PrivateFile;
+import org.consort.internal.SecretLine;
 
 /**
  * The secrets that a node accepts for a group, in the order of its secrets file, whose lines have the form {@code NAME
@@ -23,11 +24,6 @@ record Keyring(List<Entry> entries) {
      */
     private static final int MAX_SECRETS = 16;
 
-    /**
-     * The minimum length of a secret. A shorter secret could be guessed offline by anybody who has seen one handshake.
-     */
-    private static final int MIN_CHARACTERS = 32;
-
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._-]{1,64}");
 
     record Entry(String name, Secret secret) {}
@@ -39,46 +35,33 @@ record Keyring(List<Entry> entries) {
      *     the message contains no secret
      */
     static Keyring read(Path file) {
+        return parse(PrivateFile.read(file), file);
+    }
+
+    /** Parses the text of a secrets file, and fails as {@link #read} does. */
+    static Keyring parse(String text, Path file) {
+        try {
+            return of(SecretLine.named(text, "SECRET"));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the secrets file " + file + " " + e.getMessage(), e);
+        }
+    }
+
+    private static Keyring of(List<SecretLine> lines) {
         Map<String, Entry> byName = new LinkedHashMap<>();
-        int number = 0;
-        for (String line : PrivateFile.read(file).lines().toList()) {
-            number++;
-            if (!line.isBlank() && !line.trim().startsWith("#")) {
-                Entry entry = parse(line, file, number);
-                if (byName.put(entry.name(), entry) != null) {
-                    throw refused(file, "line " + number + " names '" + entry.name() + "' a second time");
-                }
+        for (SecretLine line : lines) {
+            if (!NAME.matcher(line.name()).matches()) {
+                throw line.invalid("is not NAME = SECRET, with a name of 1 to 64 characters A-Za-z0-9._-");
+            }
+            if (byName.put(line.name(), new Entry(line.name(), new Secret(line.value()))) != null) {
+                throw line.invalid("names '" + line.name() + "' a second time");
             }
         }
-        if (byName.isEmpty()) {
-            throw refused(file, "has no line NAME = SECRET");
-        }
         if (byName.size() > MAX_SECRETS) {
-            throw refused(file, "has more than " + MAX_SECRETS + " secrets: remove the secrets that no link uses");
+            throw new IllegalArgumentException(
+                    "has more than " + MAX_SECRETS + " secrets: remove the secrets that no link uses");
         }
         return new Keyring(List.copyOf(byName.values()));
-    }
-
-    private static Entry parse(String line, Path file, int number) {
-        int at = line.indexOf('=');
-        String name = at < 0 ? "" : line.substring(0, at).trim();
-        String secret = line.substring(at + 1).trim();
-        if (!NAME.matcher(name).matches()) {
-            throw refused(
-                    file, "line " + number + " is not NAME = SECRET, with a name of 1 to 64 characters A-Za-z0-9._-");
-        }
-        if (secret.length() < MIN_CHARACTERS) {
-            throw refused(
-                    file,
-                    "the secret in line " + number + " has " + secret.length() + " characters; at least "
-                            + MIN_CHARACTERS
-                            + " random characters are required: generate a secret with 'openssl rand -base64 32'");
-        }
-        return new Entry(name, new Secret(secret));
-    }
-
-    private static IllegalArgumentException refused(Path file, String why) {
-        return new IllegalArgumentException("the secrets file " + file + " " + why);
     }
 
     /** Returns the first secret, which this node uses for the links that it dials. */

@@ -1,6 +1,8 @@
 package org.consort.host.base.security;
 
+import java.nio.file.Path;
 import java.util.List;
+import org.consort.MemberId;
 import org.consort.SecurityLevel;
 import org.consort.spi.Settings;
 
@@ -63,9 +65,39 @@ public record SecuritySettings(
                 level,
                 minimum,
                 secrets,
-                Settings.items(settings.text("security.members", "")),
-                Settings.items(settings.text("security.operators", "")),
+                nodeNames(settings, "security.members"),
+                nodeNames(settings, "security.operators"),
                 settings.flag("security.unprotected", false));
+    }
+
+    /**
+     * Reads a list of node names.
+     *
+     * @throws IllegalArgumentException if no node could have one of the names, or a name is listed twice
+     */
+    public static List<String> nodeNames(Settings settings, String key) {
+        List<String> names = Settings.items(settings.text(key, ""));
+        String prefix = "'" + key + "' must list different node names, separated by commas: ";
+        for (String name : names) {
+            try {
+                new MemberId(name, 0);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException(prefix + e.getMessage(), e);
+            }
+            if (names.indexOf(name) != names.lastIndexOf(name)) {
+                throw new IllegalArgumentException(prefix + "'" + name + "' is listed twice");
+            }
+        }
+        return names;
+    }
+
+    /**
+     * Checks the text of a secrets file as a node does.
+     *
+     * @throws IllegalArgumentException if a node would refuse it
+     */
+    public static void checkSecrets(String text, Path file) {
+        Keyring.parse(text, file);
     }
 
     /**

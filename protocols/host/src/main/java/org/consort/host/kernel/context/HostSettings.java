@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.GroupSettings;
-import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.base.security.SecuritySettings;
 import org.consort.spi.MemoryShare;
@@ -215,22 +214,10 @@ public record HostSettings(
      * caught before the group is bootstrapped.
      */
     private static List<String> staticMembers(Settings settings, GroupSettings group, View.Policy policy) {
-        List<String> names = Settings.items(settings.text("static.members", ""));
+        List<String> names = SecuritySettings.nodeNames(settings, "static.members");
         if ((policy == View.Policy.STATIC) == names.isEmpty()) {
             throw new IllegalArgumentException("group " + group.name()
                     + ": set 'static.members' to the names of the members if and only if 'policy' is 'static'");
-        }
-        String prefix =
-                "group " + group.name() + ": 'static.members' must list different node names, separated by commas: ";
-        for (String name : names) {
-            try {
-                new MemberId(name, 0);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(prefix + e.getMessage(), e);
-            }
-            if (names.indexOf(name) != names.lastIndexOf(name)) {
-                throw new IllegalArgumentException(prefix + "'" + name + "' is listed twice");
-            }
         }
         return names;
     }

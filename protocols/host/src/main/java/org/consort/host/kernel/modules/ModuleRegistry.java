@@ -1,6 +1,7 @@
 package org.consort.host.kernel.modules;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.consort.spi.model.ModelFactory;
@@ -38,6 +39,13 @@ public interface ModuleRegistry {
         return protocols().stream()
                 .filter(protocol -> protocol.type().equals(type))
                 .findFirst();
+    }
+
+    /**
+     * Returns the protocol type that a user's text stands for: the text in lower case, unless it is installed as is.
+     */
+    default String protocolType(String written) {
+        return protocol(written).isPresent() ? written : written.toLowerCase(Locale.ROOT);
     }
 
     /** Returns the sorted types of the protocols that are installed now. */

@@ -55,11 +55,19 @@ public final class StaticModuleRegistry implements ModuleRegistry {
     @Override
     public synchronized Transport transport(String name) {
         TransportFactory factory = factory(name);
-        return open.computeIfAbsent(name, n -> {
-            Map<String, String> own = new TreeMap<>(settings(n));
-            own.remove(TYPE);
-            return factory.open(new Settings("transport " + n, own));
-        });
+        for (String other : node.transports().keySet()) {
+            // Validate the other transports too, because a mistake would stay hidden until a group moves to them.
+            if (open.isEmpty() && !other.equals(name)) {
+                factory(other).validate(ownSettings(other));
+            }
+        }
+        return open.computeIfAbsent(name, n -> factory.open(ownSettings(n)));
+    }
+
+    private Settings ownSettings(String name) {
+        Map<String, String> own = new TreeMap<>(settings(name));
+        own.remove(TYPE);
+        return new Settings("transport " + name, own);
     }
 
     @Override
