@@ -538,8 +538,10 @@ public interface Group extends Messenger {
 
     /**
      * Leaves the group gracefully. First, leaders' tasks end and holders release their locks; see {@link #delayLeave}.
-     * Next, replicated services write their checkpoints. Then the members agree on a view without this node. Completes
-     * when the node has left.
+     * Next, replicated services write their checkpoints. Then the members agree on a view without this node. Last, a
+     * node with a data directory saves the state of a group in memory, for its next join. Completes when the node has
+     * left, or fails with an {@link java.io.UncheckedIOException} as soon as the state can't be saved. The node then
+     * keeps trying for some minutes.
      */
     CompletableFuture<Void> leave();
 }

@@ -34,7 +34,8 @@ public interface Node extends AutoCloseable {
      *     group must have the same models
      * @throws IllegalArgumentException for an unknown or invalid setting of the group, or of its transport, which opens
      *     with the first group that uses it. The message names the most similar known setting
-     * @throws java.io.UncheckedIOException if the transport can't open its port
+     * @throws java.io.UncheckedIOException if the transport can't open its port, or if other machines can reach it and
+     *     the node can't write to its data directory
      * @throws IllegalStateException if the node has already joined a group of this name
      */
     Group join(GroupSettings settings, ModelFactory... models);
@@ -47,8 +48,11 @@ public interface Node extends AutoCloseable {
 
     /**
      * {@linkplain Group#leave Leaves} all groups gracefully, and then closes transports and threads. With the default
-     * settings, closing takes at most 11 seconds, and up to five minutes more while a member that has failed is saving
-     * its state. If called from a group's callback, it returns immediately, and the node closes after the callback.
+     * settings, closing takes at most 11 seconds, and up to five minutes more while it saves the state of a group in
+     * memory. If called from a group's callback, it returns immediately, and the node closes after the callback.
+     *
+     * @throws java.io.UncheckedIOException if a state can't be saved. The node keeps trying for some minutes, and
+     *     closes afterwards
      */
     @Override
     void close();

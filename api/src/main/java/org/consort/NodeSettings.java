@@ -68,7 +68,8 @@ public final class NodeSettings {
 
     /**
      * Returns the data directory. The node keeps its files in a subdirectory that is named after the node. If the
-     * result is empty, the system property {@code consort.data} applies.
+     * result is empty, the system property {@code consort.data} applies. Without either, a node that other machines can
+     * reach uses {@code consort-data} in the working directory, and any other node keeps no files.
      */
     public Optional<Path> data() {
         return data;

@@ -66,6 +66,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class FrozenFilesTest {
 
     private static final Path RELEASES = Path.of("src/test/resources/formats");
+    private static final Path SAVED_STATES = Path.of("src/test/resources/saved/formats");
     private static final List<String> PARTS = List.of("snapshot", "entries");
     private static final String LOG = "log-frozen";
     private static final Order ORDER = new Order(
@@ -130,6 +131,29 @@ class FrozenFilesTest {
         Files.copy(release.resolve("backup"), log.resolve("backup"));
 
         assertServesEverything();
+    }
+
+    @ParameterizedTest
+    @MethodSource("savedStates")
+    void node_resumes_the_saved_state_of_each_format(Path format) throws Exception {
+        copy(format, log);
+
+        assertServesEverything();
+    }
+
+    static List<Path> savedStates() throws IOException {
+        return list(SAVED_STATES);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "consort.freeze.saved", matches = "\\d+")
+    void generate_the_frozen_saved_state_for_a_new_format() throws Exception {
+        try (Node node = start(data)) {
+            Group group = node.join(GroupSettings.named("frozen").with("bootstrap.delay.ms", "0"));
+            PARTS.forEach(part -> write(group, part));
+        }
+        Files.delete(log.resolve("lock"));
+        copy(log, SAVED_STATES.resolve(System.getProperty("consort.freeze.saved")));
     }
 
     @ParameterizedTest

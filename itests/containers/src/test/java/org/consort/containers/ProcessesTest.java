@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import org.consort.processes.Await;
@@ -48,14 +47,7 @@ class ProcessesTest extends ContainerFixture {
         home.run("status").expect(0).prints(TestHome.GROUP);
         assertTrue(home.status().contains("\"healthy\":true"), home.status());
         home.run("start").expect(0).prints("already running");
-        Files.writeString(
-                home.folder().resolve("log/consort.log"), "CONSORT-H709 earlier\n", StandardOpenOption.APPEND);
-        String output = home.run("stop")
-                .expect(0)
-                .prints("stopped")
-                .prints("had the only copy")
-                .output();
-        assertFalse(output.contains("earlier"), "it repeats the warning of an earlier stop: " + output);
+        home.run("stop").expect(0).prints("stopped");
         home.run("status").expect(1);
         assertFalse(Files.exists(home.folder().resolve("run/shell.sock")));
     }

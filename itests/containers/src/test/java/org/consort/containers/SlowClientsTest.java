@@ -58,7 +58,7 @@ class SlowClientsTest {
 
     @AfterAll
     static void stop() throws Exception {
-        home.run("stop", "--force").prints("had the only copy of its state, in memory");
+        home.run("stop", "--force").expect(0).prints("stopped");
         // All requests have ended now, so the log is complete.
         assertFalse(home.log().contains("ERROR") || home.log().contains("\tat "), home::log);
     }

@@ -186,7 +186,7 @@ class UpgradeTest {
     }
 
     @Test
-    void upgrade_by_root_refuses_to_stop_another_users_node_that_has_the_only_copy_of_the_data() throws Exception {
+    void upgrade_by_root_refuses_to_stop_another_users_node_that_cannot_save_its_state() throws Exception {
         assertTrue(System.getProperty("user.name").equals("root"), "only root can make files of another user");
         consort("stop").expect(0);
         home = Files.createDirectory(folder.resolve("home"));
@@ -194,10 +194,12 @@ class UpgradeTest {
         Files.writeString(home.resolve("etc/org.consort.group-main.cfg"), "name = main\n");
         consort("start", "--wait", "60").expect(0);
         consort("db", "create", "t").expect(0);
+        Files.move(home.resolve("data/log-main"), home.resolve("aside"));
+        Files.createFile(home.resolve("data/log-main"));
         shell("chown", "65534", home).expect(0);
 
-        consort("upgrade", "none").expect(1).prints("only copy");
-        shell(installed.resolve("bin/consort"), "upgrade", "none").expect(1).prints("only copy");
+        consort("upgrade", "none").expect(1).prints("can't save the state");
+        shell(installed.resolve("bin/consort"), "upgrade", "none").expect(1).prints("can't save the state");
     }
 
     @Test

@@ -89,18 +89,6 @@ class GroupIdentityTest extends Scenarios {
     }
 
     @Test
-    void restarted_first_seed_does_not_wait_for_a_former_member_whose_local_port_has_no_listener() {
-        cluster.seeds("a");
-        cluster.keepsFiles = true;
-        cluster.startAll("a", "b");
-        leave("a");
-        cluster.kill("b");
-        cluster.site.declareVacant("sim-b");
-
-        cluster.startAll("a");
-    }
-
-    @Test
     void a_first_seed_that_left_last_bootstraps_the_group_again_alone() {
         cluster.seeds("a");
         cluster.keepsFiles = true;

@@ -273,6 +273,15 @@ final class OperatorRules {
         promised.clear();
     }
 
+    /** Deletes the rescue files, which permits the loss of their writes unless those were promised. */
+    void dismiss(Collection<SimMachine> machines) {
+        for (Path file : RescueFiles.of(machines)) {
+            List<String> names = rescued(file);
+            held.values().forEach(each -> names.forEach(each::remove));
+            RescueFiles.delete(file);
+        }
+    }
+
     /** Returns the writes that a backup must contain if it starts now. */
     Set<String> promised() {
         return Set.copyOf(promised);

@@ -296,9 +296,6 @@ final class OperatorRun {
     }
 
     private void restart(Scope scope) {
-        if (!isDurable() && (scope == Scope.ALL_AT_ONCE || roster.size() == 1)) {
-            excuseLosses();
-        }
         each(scope, this::restart);
     }
 
@@ -526,8 +523,7 @@ final class OperatorRun {
         Release next = releases.nextRelease();
         Deployment how = random.pick(List.of(Deployment.values()));
         tell(next + " " + scope + " " + how);
-        boolean stopsAll = how != Deployment.IN_PLACE && (scope == Scope.ALL_AT_ONCE || roster.size() == 1);
-        if (!isDurable() && (stopsAll || how == Deployment.KILL)) {
+        if (!isDurable() && how == Deployment.KILL) {
             excuseLosses();
         }
         Function<SimMachine, CompletableFuture<Void>> replace = switch (how) {
@@ -675,9 +671,6 @@ final class OperatorRun {
     }
 
     void stopAll() {
-        if (!isDurable()) {
-            excuseLosses();
-        }
         atOnce(roster, this::stop);
     }
 
@@ -822,9 +815,18 @@ final class OperatorRun {
                 security.ifPresent(tasks -> tasks.rules.check(machine));
                 service.ifPresent(releases -> releases.step(machine, roster, isPaused));
             }
+            dismissRescueFiles();
             if (clock.isExhausted()) {
                 throw new AssertionError("too many steps, probably a livelock");
             }
+        }
+    }
+
+    /** Follows the advice of a node that creates no empty group, if faults may have destroyed the state. */
+    private void dismissRescueFiles() {
+        if (roster.stream().anyMatch(RescueFiles::awaitsOperator)) {
+            tell("the rescue files are dismissed");
+            rules.dismiss(roster);
         }
     }
 

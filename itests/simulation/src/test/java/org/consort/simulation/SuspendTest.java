@@ -53,7 +53,7 @@ class SuspendTest {
     }
 
     @Test
-    void state_suspended_by_an_earlier_process_is_not_served_after_a_restart() {
+    void state_suspended_by_an_earlier_process_loses_against_the_newer_state_of_the_others() {
         suspend(c, FOREVER, settings);
         c.kill(false);
         write(a, "new");
@@ -64,7 +64,7 @@ class SuspendTest {
 
         start(a, b, c);
 
-        assertEquals(Set.of(), tables(c));
+        assertEquals(Set.of("old", "new"), tables(c));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package org.consort.host;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,13 +23,17 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.ProtocolStack;
 import org.consort.VersionLevel;
+import org.consort.host.admission.policy.MemberEnd;
 import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.runtime.Callbacks;
+import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.runtime.JvmEnvironment;
 import org.consort.host.base.security.GroupSecurity;
 import org.consort.host.base.wire.ModuleVersion;
+import org.consort.host.durable.backup.SavedFiles;
+import org.consort.host.durable.backup.StateSaver;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.GroupContext.GroupExecutors;
 import org.consort.host.kernel.context.GroupStatus;
@@ -74,6 +80,9 @@ public final class ConsortNode implements Node {
     /** The groups that this node has left, and whose rescue files are not on disk yet. */
     private final Set<HostedGroup> unsaved = ConcurrentHashMap.newKeySet();
 
+    /** The groups whose state this node is saving at a stop, or has failed to save, by name. */
+    private final Map<String, StateSaver.Progress> saving = new ConcurrentHashMap<>();
+
     private boolean closed;
     private volatile Optional<Thread> shutdownHook = Optional.empty();
 
@@ -106,7 +115,10 @@ public final class ConsortNode implements Node {
     @Override
     public Group join(GroupSettings written, ModelFactory... own) {
         GroupSettings group = written.protocol(modules.protocolType(written.protocol()));
-        return join(group, () -> {
+        // Settings don't show whether the default protocol was chosen.
+        boolean isProtocolNamed =
+                !group.protocol().equals(GroupSettings.named(group.name()).protocol());
+        return join(group, isProtocolNamed, () -> {
             GroupValidation.requireProtocol(group, modules);
             return request(group, own);
         });
@@ -116,12 +128,14 @@ public final class ConsortNode implements Node {
      * Joins a group like {@link #join}, but the protocol in the settings need not be installed, because the group may
      * have changed to another protocol. Without the configured protocol, this node does not bootstrap the group. The
      * modules must be {@linkplain ModuleRegistry#isDynamic dynamic}.
+     *
+     * @param isProtocolNamed whether the operator has configured the protocol, so that it overrides that of a backup
      */
-    public Group joinWithAnyProtocol(GroupSettings group) {
-        return join(group, () -> request(group));
+    public Group joinWithAnyProtocol(GroupSettings group, boolean isProtocolNamed) {
+        return join(group, isProtocolNamed, () -> request(group));
     }
 
-    private Group join(GroupSettings group, Supplier<Request> checked) {
+    private Group join(GroupSettings group, boolean isProtocolNamed, Supplier<Request> checked) {
         HostedGroup hosted;
         synchronized (groups) {
             if (closed) {
@@ -137,7 +151,7 @@ public final class ConsortNode implements Node {
             Request request = checked.get();
             NodeMemory.GroupMemory part = memory.open();
             try {
-                hosted = new HostedGroup(context(request, part), request.models(), this::left);
+                hosted = new HostedGroup(context(request, part), request.models(), isProtocolNamed, this::left);
             } catch (RuntimeException | Error e) {
                 part.close();
                 throw e;
@@ -172,8 +186,6 @@ public final class ConsortNode implements Node {
     private Request request(GroupSettings group, ModelFactory... own) {
         GroupValidation valid = GroupValidation.of(group, modules, List.of(own));
         HostSettings checked = valid.host();
-        modules.protocol(group.protocol())
-                .ifPresent(factory -> StackValidator.checkStorage(factory, protocolSettings(group), environment));
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
@@ -182,7 +194,10 @@ public final class ConsortNode implements Node {
         security.refusal(group.transport(), transport).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + why);
         });
-        return new Request(group, checked, valid.models(), List.of(own), new Protection(counters, security));
+        Environment ofGroup = transport.isExposed() ? environment.forExposedGroup() : environment;
+        modules.protocol(group.protocol())
+                .ifPresent(factory -> StackValidator.checkStorage(factory, protocolSettings(group), ofGroup));
+        return new Request(group, checked, valid.models(), List.of(own), new Protection(counters, security), ofGroup);
     }
 
     private static Settings protocolSettings(GroupSettings asked) {
@@ -195,12 +210,14 @@ public final class ConsortNode implements Node {
             HostSettings checked,
             List<ModelFactory> models,
             List<ModelFactory> own,
-            Protection protection) {}
+            Protection protection,
+            Environment environment) {}
 
     /** A group's security state, and the counters in which it records forged frames. */
     private record Protection(GroupCounters counters, GroupSecurity security) {}
 
     private GroupContext context(Request request, NodeMemory.GroupMemory part) {
+        Environment environment = request.environment();
         String group = request.group().name();
         HostSettings.Bounds bounds = request.checked().bounds();
         GroupExecutors executors = new GroupExecutors(
@@ -249,6 +266,10 @@ public final class ConsortNode implements Node {
             groups.remove(group.name(), group);
             unsaved.add(group);
         }
+        String name = group.name();
+        StateSaver.Progress progress = group.saving();
+        saving.put(name, progress);
+        progress.ended().thenRun(() -> saving.remove(name, progress));
         group.rescue().settled().thenRun(() -> unsaved.remove(group));
     }
 
@@ -408,7 +429,7 @@ public final class ConsortNode implements Node {
 
     @Override
     public void close() {
-        close(HostedGroup::leave);
+        close(HostedGroup::leave, true);
     }
 
     /**
@@ -422,14 +443,36 @@ public final class ConsortNode implements Node {
         return group instanceof HostedGroup hosted ? hosted.suspend() : group.leave();
     }
 
+    /**
+     * Returns a future that completes when a group that this node {@linkplain Group#leave leaves} has saved its state,
+     * or fails when it has given up. Unlike the future of that method, it outlasts a failed attempt, and does not wait
+     * for callbacks.
+     */
+    public static CompletableFuture<Void> saved(Group group) {
+        return ((HostedGroup) group).saving().ended().copy();
+    }
+
+    /** Leaves a group without keeping its state. The future completes when the node has left. */
+    public static CompletableFuture<Void> drop(Group group) {
+        return ((HostedGroup) group).leave(MemberEnd.Request.DROP);
+    }
+
+    /** Deletes the state that this node has kept, in memory or on disk, of a group in memory that it has left. */
+    public void dropKeptState(String group) throws IOException {
+        environment.suspendedGroups().remove(group);
+        try (Disk disk = environment.disk(group)) {
+            SavedFiles.deleteAll(disk);
+        }
+    }
+
     /** Closes this node, and {@linkplain #suspend(Group) suspends} its groups. */
     public void suspend() {
-        close(HostedGroup::suspend);
+        close(HostedGroup::suspend, false);
     }
 
     /** Registers a shutdown hook that closes this node when the JVM exits, unless the node is closed by then. */
     void closeAtExit() {
-        Thread hook = new Thread(() -> close(HostedGroup::leaveAtExit), "consort-" + name() + "-shutdown");
+        Thread hook = new Thread(() -> close(HostedGroup::leaveAtExit, false), "consort-" + name() + "-shutdown");
         try {
             Runtime.getRuntime().addShutdownHook(hook);
             shutdownHook = Optional.of(hook);
@@ -446,10 +489,11 @@ public final class ConsortNode implements Node {
 
     /** Closes this node without leaving its groups. The other members see a failure. */
     public void halt() {
-        close(HostedGroup::halt);
+        close(HostedGroup::halt, false);
     }
 
-    private void close(Function<HostedGroup, CompletableFuture<Void>> end) {
+    /** @param throwsIfUnsaved whether the caller is to learn at once that the state of a group can't be saved */
+    private void close(Function<HostedGroup, CompletableFuture<Void>> end, boolean throwsIfUnsaved) {
         List<CompletableFuture<Void>> leaving = new ArrayList<>();
         long limitNanos = CLOSE_NANOS;
         boolean isInCallback = false;
@@ -478,14 +522,34 @@ public final class ConsortNode implements Node {
         if (isInCallback) {
             // Leaving completes only after the current callback has returned, so waiting here would block it.
             long limit = limitNanos;
-            environment.runWhenIdle(() -> close(all, limit));
+            environment.runWhenIdle(() -> {
+                environment.await(all, limit);
+                release();
+            });
+            return;
+        }
+        environment.await(all, limitNanos);
+        Optional<UncheckedIOException> failure = throwsIfUnsaved ? awaitSaveFailure() : Optional.empty();
+        if (failure.isPresent()
+                && saving.values().stream().anyMatch(each -> !each.ended().isDone())) {
+            // The state stays in memory while the node tries again, and the shutdown hook waits for that.
+            environment.runWhenIdle(this::release);
         } else {
-            close(all, limitNanos);
+            release();
+        }
+        if (failure.isPresent()) {
+            throw new UncheckedIOException(
+                    failure.get().getMessage(), failure.get().getCause());
         }
     }
 
-    private void close(CompletableFuture<Void> left, long limitNanos) {
-        environment.await(left, limitNanos);
+    private Optional<UncheckedIOException> awaitSaveFailure() {
+        saving.values().forEach(each -> environment.await(each.tried(), SAVE_NANOS));
+        return saving.values().stream().flatMap(each -> each.failure().stream()).findFirst();
+    }
+
+    /** Waits until all state is saved, and closes the transports and threads. */
+    private void release() {
         environment.await(rescueFiles, SAVE_NANOS);
         if (!rescueFiles.isDone()) {
             LOG.error("CONSORT-H423 node={} closes before its state is saved", name());

@@ -52,6 +52,7 @@ import org.consort.host.direct.DirectMessages;
 import org.consort.host.direct.GroupMessenger;
 import org.consort.host.durable.backup.LiveBackup;
 import org.consort.host.durable.backup.StateRescue;
+import org.consort.host.durable.backup.StateSaver;
 import org.consort.host.durable.recovery.PendingOverwrites;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
@@ -89,6 +90,9 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
      */
     private static final long RESCUE_NANOS = ConsortNode.SAVE_NANOS * 9 / 10;
 
+    /** The room that a saved state needs in addition to the state of the models. */
+    private static final long SAVE_OVERHEAD_BYTES = 1 << 16;
+
     private final GroupContext groupContext;
     private final GroupStatus status;
     private final RetainedState retained;
@@ -99,6 +103,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     private final BundleUpdates updates;
     private final SecurityRefresher securityRefresher;
 
+    private final boolean isProtocolNamed;
     private final Consumer<HostedGroup> whenLeft;
 
     private final CompletableFuture<Void> left;
@@ -124,13 +129,23 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     private volatile List<String> seeds;
     private volatile CompletableFuture<Void> saved = CompletableFuture.completedFuture(null);
 
+    /** The progress of saving the state at a stop. The futures complete only when this node has left. */
+    private final StateSaver.Progress saving =
+            new StateSaver.Progress(new CompletableFuture<>(), new CompletableFuture<>());
+
     /**
      * Creates a group that does nothing until {@link #begin}.
      *
      * @param factories the models that the group starts with
+     * @param isProtocolNamed see {@link #isProtocolNamed}
      * @throws IllegalArgumentException if a model refuses its settings
      */
-    HostedGroup(GroupContext groupContext, List<ModelFactory> factories, Consumer<HostedGroup> whenLeft) {
+    HostedGroup(
+            GroupContext groupContext,
+            List<ModelFactory> factories,
+            boolean isProtocolNamed,
+            Consumer<HostedGroup> whenLeft) {
+        this.isProtocolNamed = isProtocolNamed;
         this.groupContext = groupContext;
         this.status = groupContext.status();
         this.rescue = new StateRescue(groupContext);
@@ -300,15 +315,38 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
             return;
         }
         status.state(State.LEFT, why);
+        saved = saveState();
         if (request() == Request.SUSPEND) {
             // The handover also waits for the first snapshot of a durable log.
-            saved = retained.suspend(rescue::takeSpooled);
+            saved = CompletableFuture.allOf(saved, retained.suspend(rescue::takeSpooled));
         }
-        retained.discard();
+        saved = CompletableFuture.allOf(saved, retained.leave());
         securityRefresher.close();
         groupContext.memory().close();
         whenLeft.accept(this);
         saved.thenRun(() -> closeFiles(why));
+    }
+
+    /**
+     * Starts saving the retained state for the next process. The future completes when that has ended, even if it has
+     * failed. A suspended node saves its state too, because its process may end before the node returns.
+     */
+    private CompletableFuture<Void> saveState() {
+        boolean isStopping = request() == Request.STOP;
+        Optional<RetainedState.Kept> kept = (isStopping || request() == Request.SUSPEND)
+                        && groupContext.environment().keepsFiles()
+                ? retained.keep()
+                : Optional.empty();
+        StateSaver.Progress progress = kept.map(
+                        state -> StateSaver.save(groupContext, state, isStopping ? RESCUE_NANOS : 0))
+                .orElse(StateSaver.Progress.NONE);
+        (isStopping ? progress : StateSaver.Progress.NONE).forwardTo(saving);
+        return progress.ended().exceptionally(isReported -> null);
+    }
+
+    /** Returns the progress of saving the state at a stop. */
+    StateSaver.Progress saving() {
+        return saving;
     }
 
     private void closeFiles(String why) {
@@ -334,6 +372,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     @Override
     public List<String> seeds() {
         return seeds;
+    }
+
+    @Override
+    public boolean isProtocolNamed() {
+        return isProtocolNamed;
     }
 
     /** See {@link ConsortNode#seeds}. */
@@ -636,6 +679,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         groupContext.describe(all);
         local().ifPresent(member -> member.describe(all));
         all.put("retained.index", retained.index());
+        boolean mustSave = groupContext.environment().keepsFiles()
+                && (retained.isOnlyInMemory()
+                        || local().filter(LocalMember::hasStateInMemory).isPresent());
+        all.put("stop.bytes", mustSave ? groupContext.memory().usedBytes() + SAVE_OVERHEAD_BYTES : 0);
+        all.put("stop.directory", groupContext.disk().where());
         Status now = status();
         all.put("last.copy", now.hasLastCopy());
         all.put("failure.tolerance", now.failureTolerance());
@@ -672,7 +720,24 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     @Override
     public CompletableFuture<Void> leave() {
-        prepareToLeave().thenCompose(over -> stop(Request.LEAVE, LocalMember::leave));
+        CompletableFuture<Void> result = leave(groupContext.environment().keepsFiles() ? Request.STOP : Request.DROP)
+                .thenCompose(done -> saving.ended());
+        // A failed attempt is reported at once, although the node keeps trying.
+        saving.tried().exceptionally(failure -> {
+            callbacks().complete(() -> result.completeExceptionally(failure));
+            return null;
+        });
+        return result;
+    }
+
+    /** Leaves the group like {@link #leave()}, but with the given fate for its state. */
+    CompletableFuture<Void> leave(Request how) {
+        prepareToLeave().thenRun(() -> {
+            stop(how, LocalMember::leave);
+            if (how == Request.SUSPEND) {
+                updates.endIfUnableToLeave();
+            }
+        });
         return left.copy();
     }
 
@@ -684,11 +749,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     /** See {@link ConsortNode#suspend(Group)}. */
     CompletableFuture<Void> suspend() {
-        prepareToLeave().thenRun(() -> {
-            stop(Request.SUSPEND, LocalMember::leave);
-            updates.endIfUnableToLeave();
-        });
-        return left.thenCompose(done -> rescue.settled());
+        return leave(Request.SUSPEND).thenCompose(done -> rescue.settled());
     }
 
     /**
@@ -702,7 +763,7 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     /** See {@link ConsortNode#halt}. */
     CompletableFuture<Void> halt() {
-        return stop(Request.LEAVE, member -> {
+        return stop(Request.DROP, member -> {
             member.context().requestLeave();
             member.context().finish(End.FAILED, "the node was halted");
         });

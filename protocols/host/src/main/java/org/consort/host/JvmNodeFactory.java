@@ -25,6 +25,9 @@ public final class JvmNodeFactory implements NodeFactory {
 
     private static final String DATA_PROPERTY = "consort.data";
 
+    /** The data directory, in the working directory, of a node that has none and that other machines can reach. */
+    private static final String DEFAULT_DIRECTORY = "consort-data";
+
     @Override
     public Node start(NodeSettings settings) {
         HostModules modules =
@@ -33,8 +36,12 @@ public final class JvmNodeFactory implements NodeFactory {
                 .or(() -> Optional.ofNullable(System.getProperty(DATA_PROPERTY)).map(Path::of));
         Path directory = configured.orElseGet(JvmNodeFactory::temporaryDirectory);
         Path data = directory.resolve(settings.name());
-        ConsortNode node =
-                ConsortNode.open(settings, modules, new JvmEnvironment(settings.name(), data, configured.isPresent()));
+        JvmEnvironment environment = new JvmEnvironment(settings.name(), data, configured.isPresent());
+        if (configured.isEmpty()) {
+            environment.setDefaultDirectory(
+                    Path.of(DEFAULT_DIRECTORY, settings.name()).toAbsolutePath());
+        }
+        ConsortNode node = ConsortNode.open(settings, modules, environment);
         if (settings.shutdownHook()) {
             node.closeAtExit();
         }

@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.GroupSettings;
+import org.consort.ProtocolStack;
 import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
 import org.consort.database.Database;
@@ -131,33 +132,37 @@ public final class BackupCommands {
             forceName(log);
             out.println("restored " + describe(saved) + " to " + log);
             printLabel(saved, out);
-            out.println("This node must be the first seed. Start it, and start the other nodes without their logs.");
-            if ("durable".equals(saved.head().stack().settings().get("storage"))) {
-                out.println(
-                        "The group was durable. In a new home, set 'protocol = quorum' and 'quorum.storage = durable' first, or it runs in memory.");
-            }
+            ProtocolStack stack = saved.head().stack();
+            out.println("Its stack is \"" + new ProtocolStack(stack.protocol(), stack.settings())
+                    + "\". The group gets that stack, unless this node's configuration sets 'protocol'.");
+            out.println("Start this node first, and then the other nodes without their logs.");
         }
     }
 
     private Path logInHome(String group) throws IOException {
-        Map<String, String> framework =
-                new ContainerHome(ContainerHome.fromSystemProperties().base(), home).frameworkSettings();
+        Path data = dataDirectory(home);
         if (ContainerProcess.in(home).isPresent()) {
             throw new IOException("the node in " + home + " is running, so nothing was restored: stop all nodes first");
-        }
-        String data = System.getProperty("consort.data", "data");
-        for (String option : ContainerProcess.userOptions(home)) {
-            data = option.startsWith("-Dconsort.data=") ? option.split("=", 2)[1] : data;
         }
         EtcFolder etc = new EtcFolder(home);
         for (String pid : etc.startingWith("org.consort.group")) {
             if (group.equals(etc.read(pid).get("name"))) {
-                return home.resolve(framework.getOrDefault("consort.data", data))
-                        .resolve("log-" + group);
+                return data.resolve("log-" + group);
             }
         }
         throw new IOException("group '" + group + "' is not configured in " + home
                 + ": configure it, or choose another one with --group");
+    }
+
+    /** Returns the data directory that the container in a home is configured with. */
+    public static Path dataDirectory(Path home) throws IOException {
+        Map<String, String> framework =
+                new ContainerHome(ContainerHome.fromSystemProperties().base(), home).frameworkSettings();
+        String data = System.getProperty("consort.data", "data");
+        for (String option : ContainerProcess.userOptions(home)) {
+            data = option.startsWith("-Dconsort.data=") ? option.split("=", 2)[1] : data;
+        }
+        return home.resolve(framework.getOrDefault("consort.data", data));
     }
 
     private void log(CommandLine line) throws IOException {

@@ -24,12 +24,6 @@ import org.osgi.framework.launch.FrameworkFactory;
 /** An OSGi framework with the distribution's bundles, from its start to its graceful stop. */
 public final class Container {
 
-    /**
-     * How long to wait for the framework to stop. A node waits five seconds for its groups to agree on a view without
-     * it, and transports and logs need some additional time.
-     */
-    private static final long STOP_MILLIS = 15_000;
-
     private final ContainerHome home;
 
     Container(ContainerHome home) {
@@ -70,12 +64,13 @@ public final class Container {
                 .newFramework(settings);
         init(framework);
         HandOverPhase handOver = new HandOverPhase(framework.getBundleContext(), home.folder());
+        SavePhase save = new SavePhase(framework, home.folder());
         ConfigurationCache.dropDerived(Path.of(framework.getBundleContext().getProperty(Constants.FRAMEWORK_STORAGE)));
         uninstallFeatures(framework.getBundleContext());
         writePid();
         answerProbes(framework.getBundleContext());
         new LogBridge(framework.getBundleContext()).open();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(framework, handOver), "consort-stop"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(framework, handOver, save), "consort-stop"));
         framework.getBundleContext().addFrameworkListener(Container::report);
         DeferredBundles late = new DeferredBundles(framework, this::installBundles);
         installBundles(framework, late.levelBefore());
@@ -164,19 +159,24 @@ public final class Container {
         Files.writeString(home.pidFile(), ProcessHandle.current().pid() + System.lineSeparator());
     }
 
-    private void stop(Framework framework, HandOverPhase handOver) {
+    private void stop(Framework framework, HandOverPhase handOver, SavePhase save) {
+        boolean isSaved = true;
         try {
             if (framework.getState() == Bundle.ACTIVE) {
                 handOver.run();
             }
             framework.stop();
-            framework.waitForStop(STOP_MILLIS);
-        } catch (BundleException | InterruptedException e) {
+            isSaved = save.await();
+        } catch (BundleException | IOException | InterruptedException e) {
             System.err.println("consort: did not stop gracefully: " + e);
         } finally {
             delete(home.pidFile());
             delete(home.socket());
             delete(home.folder().resolve(HandOver.PROGRESS_FILE));
+        }
+        if (!isSaved) {
+            // A shutdown hook can change the exit code only by halting.
+            Runtime.getRuntime().halt(1);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
@@ -116,7 +117,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         orphanUntilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(ORPHAN_SECONDS);
         node.claims.remove(this);
         if (inEffect.isPresent() && node.claims.containsValue(name())) {
-            close("because another configuration replaces this one", true);
+            close("because another configuration replaces this one", node::keep);
             node.modules().notifyListeners();
         } else if (joined().filter(NodeComponent::holdsState).isPresent()
                 || inEffect.isPresent() && node.suspendedGroups.containsKey(name())) {
@@ -352,6 +353,11 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                         ? GroupConfiguration.withTransport(
                                 with.current(), GroupConfiguration.value(with.configured(), "transport"))
                         : with.current());
+        // The file that we ship for other containers sets the default protocol, so that shows no choice there.
+        String protocol = with.configured().getOrDefault("protocol", "");
+        boolean isProtocolNamed = !protocol.isEmpty()
+                && (bundles.getProperty("consort.home") != null
+                        || !protocol.equals(GroupConfiguration.DEFAULT_STACK.get("protocol")));
         GroupServices joined;
         // Join under the lock, so that a module that is added or removed concurrently finds the group.
         synchronized (this) {
@@ -364,7 +370,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
                                 ? module + ". The stack is from " + StackRecord.file(node.data, settings.name())
                                 : module);
             });
-            joined = new GroupServices(node.join(settings), settings, bundles, node);
+            joined = new GroupServices(node.join(settings, isProtocolNamed), settings, bundles, node);
             services = Optional.of(joined);
         }
         stackDueNanos = OptionalLong.empty();
@@ -507,10 +513,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     }
 
     private void leave(String why) {
-        leave(why, !node.isStopping());
+        leave(why, node::keep);
     }
 
-    private void leave(String why, boolean keepsState) {
+    private void leave(String why, Consumer<Group> how) {
         Optional<GroupServices> leaving;
         synchronized (this) {
             leaving = services;
@@ -521,7 +527,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             try {
                 LOG.info("group={} leaves {}", joined.group.name(), why);
                 joined.close();
-                leaveAndWait(joined.group, keepsState);
+                how.accept(joined.group);
             } finally {
                 synchronized (this) {
                     isLeaving = false;
@@ -530,36 +536,25 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         });
     }
 
-    private static void leaveAndWait(Group group, boolean keepsState) {
-        try {
-            long limitNanos = ConsortNode.leaveLimitNanos(group) + (keepsState ? ConsortNode.SAVE_NANOS : 0);
-            Blocking.get(keepsState ? ConsortNode.suspend(group) : group.leave(), limitNanos, TimeUnit.NANOSECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("CONSORT-H703 group={} did not leave cleanly", group.name(), e);
-        }
-    }
-
     /** Leaves the group, because a bundle or the container stops. */
     void close() {
-        close("because its node is stopping", !node.isStopping());
+        close("because its node is stopping", node::keep);
     }
 
     /** Leaves the group, and discards any state that is kept only in memory. */
     void drop() {
-        close("because its configuration was deleted", false);
+        close("because its configuration was deleted", GroupDeparture::drop);
         if (inEffect.isPresent()) {
             // Also discard the state that was kept if the node had already left to wait for a module.
-            node.suspendedGroups.remove(name());
+            node.dropKeptState(name());
         }
     }
 
-    private void close(String why, boolean keepsState) {
+    private void close(String why, Consumer<Group> how) {
         node.claims.remove(this);
         configuration.close();
         node.modules().unwatch(this);
         joined().ifPresent(this::follow);
-        leave(why, keepsState);
+        leave(why, how);
     }
 }

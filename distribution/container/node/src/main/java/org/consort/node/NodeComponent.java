@@ -1,5 +1,7 @@
 package org.consort.node;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.List;
@@ -213,8 +215,27 @@ public final class NodeComponent {
         modules.remove(abstraction);
     }
 
-    Group join(GroupSettings settings) {
-        return node.joinWithAnyProtocol(settings);
+    /** See {@link ConsortNode#joinWithAnyProtocol}. */
+    Group join(GroupSettings settings, boolean isProtocolNamed) {
+        return node.joinWithAnyProtocol(settings, isProtocolNamed);
+    }
+
+    /** Leaves a group, and keeps its state for the next join: on disk, and in memory unless the container stops. */
+    void keep(Group group) {
+        if (isStopping()) {
+            GroupDeparture.stop(group, bundles);
+        } else {
+            GroupDeparture.suspend(group);
+        }
+    }
+
+    /** See {@link ConsortNode#dropKeptState}. */
+    void dropKeptState(String group) {
+        try {
+            node.dropKeptState(group);
+        } catch (IOException e) {
+            LOG.warn("CONSORT-H122 the saved state of group {} is no longer needed, but can't be deleted", group, e);
+        }
     }
 
     BundleClients clients() {
@@ -229,7 +250,7 @@ public final class NodeComponent {
         checkWiring();
     }
 
-    /** Leaves all groups. Their state is kept, unless the whole container stops. */
+    /** Leaves all groups. Their state is kept. */
     @Deactivate
     public void close() {
         orphans.keySet()
@@ -241,9 +262,18 @@ public final class NodeComponent {
         bundles.removeBundleListener(whenRewired);
         bundles.removeFrameworkListener(whenStarted);
         if (isStopping()) {
-            node.close();
+            closeNode();
         } else {
             node.suspend();
+        }
+    }
+
+    private void closeNode() {
+        try {
+            node.close();
+        } catch (UncheckedIOException e) {
+            // The host has logged the failure, and the launcher has been told.
+            LOG.debug("a state is not saved", e);
         }
     }
 }

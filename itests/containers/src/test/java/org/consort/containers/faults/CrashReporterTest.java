@@ -19,14 +19,15 @@ class CrashReporterTest {
     private Path data;
 
     @Test
-    void last_member_continues_after_the_others_are_killed_even_if_no_node_has_a_data_directory() throws Exception {
-        try (MultiHostGroup group = new MultiHostGroup(3, name -> List.of())) {
+    void last_member_continues_after_the_others_are_killed_with_the_default_data_directory() throws Exception {
+        try (MultiHostGroup group = new MultiHostGroup(3, name -> List.of("-Duser.dir=" + data))) {
             group.resize(3);
 
             for (int host = 1; host <= 2; host++) {
                 group.kill(host);
                 group.awaitOneGroup();
             }
+            assertTrue(Files.isDirectory(data.resolve("consort-data/n3")));
         }
     }
 

@@ -1,12 +1,10 @@
 package org.consort.testkit.sim;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 import org.consort.testkit.check.History;
 
@@ -28,8 +26,6 @@ final class SimContext {
     Function<String, Optional<List<String>>> nameServer = node -> Optional.empty();
     /** See {@link SimSite#setDialTimeout}. */
     long dialTimeoutNanos;
-    /** See {@link SimSite#declareVacant}. */
-    final Set<String> vacantAddresses = new HashSet<>();
 
     private final Map<String, SimProcess> processes = new LinkedHashMap<>();
     private final Map<String, Long> clocksBehind = new HashMap<>();

@@ -87,11 +87,6 @@ final class SimEnvironment implements Environment {
         return mayBlock;
     }
 
-    @Override
-    public boolean isVacant(String address) {
-        return process.context().vacantAddresses.contains(address);
-    }
-
     void blockCallbacks(long nanos) {
         callbackThreads.forEach(thread -> thread.pause(nanos));
     }

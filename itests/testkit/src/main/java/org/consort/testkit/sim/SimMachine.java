@@ -110,9 +110,17 @@ public final class SimMachine {
         return new SimJvm(process.get(), disk, options);
     }
 
-    /** Leaves the group, and then ends the process. */
+    /** Leaves the group, and ends the process when the state of a group in memory is saved or given up. */
     public CompletableFuture<Void> stop() {
-        return inContainer(running -> running.group.leave().thenRun(() -> kill(false)));
+        return inContainer(running -> {
+            Group group = running.group;
+            return group.leave()
+                    .exceptionallyCompose(isUnsaved -> ConsortNode.saved(group))
+                    .handle((left, isGivenUp) -> {
+                        kill(false);
+                        return null;
+                    });
+        });
     }
 
     /**
@@ -242,6 +250,11 @@ public final class SimMachine {
         disk.unreadable(isBroken);
     }
 
+    /** Makes writes to the group's folder fail for lack of space, or succeed again. */
+    public void fillDisk(boolean isFull) {
+        disk.full(isFull);
+    }
+
     /** Returns the simulated disk that holds the group's files on this machine. */
     public Disk disk() {
         return disk;
@@ -303,7 +316,7 @@ public final class SimMachine {
             owner.listen(true);
             owner.setClosingTransport(false);
             ConsortNode node = ConsortNode.open(NodeSettings.named(name), bundles, environment);
-            this.join = () -> node.joinWithAnyProtocol(settings.transport(SimTransport.TYPE));
+            this.join = () -> node.joinWithAnyProtocol(settings.transport(SimTransport.TYPE), true);
             this.group = join.get();
         }
 

@@ -92,11 +92,6 @@ public final class SimSite implements AutoCloseable {
         context.dialTimeoutNanos = millis * VirtualClock.MILLI;
     }
 
-    /** Declares to all nodes that no process has this address, as they could determine for an unused loopback port. */
-    public void declareVacant(String address) {
-        context.vacantAddresses.add(address);
-    }
-
     /** Makes frames in flight still arrive when a live process closes its link. By default, such frames are lost. */
     public void drainClosedLinks() {
         context.network.drainClosedLinks();

@@ -91,7 +91,7 @@ final class Ending {
                 parts.recovery::close,
                 parts.protocolUpdate::close,
                 parts.transportUpdate::close,
-                () -> parts.crashReports.close(hasLeft, owner.request() == MemberEnd.Request.SUSPEND),
+                () -> parts.crashReports.close(hasLeft),
                 parts.paths::close,
                 // The last step waits for a running restore, so that the next incarnation's state machines are created
                 // only when nothing uses the current ones.
@@ -161,7 +161,10 @@ final class Ending {
     }
 
     private void rescue(End end, boolean isMember) {
-        if (retained.index() > 0 && !retained.isResumed()) {
+        if (retained.saved().isPresent()) {
+            // The state stays in its files, so that the node can continue with it once the fault is corrected.
+            return;
+        } else if (retained.index() > 0 && !retained.isResumed()) {
             retained.save();
         } else if ((isMember || retained.index() > 0)
                 && !state.isOnDisk()

@@ -57,7 +57,7 @@ final class GracefulLeave {
             context.finish(End.LEFT, "left without an answer from the others within leave.timeout.ms");
         } else if (submissions.isIdle() || nowNanos >= drainUntilNanos) {
             if (state.view().size() == 1) {
-                if (state.hasLastCopy() && request.get() == MemberEnd.Request.LEAVE) {
+                if (state.hasLastCopy() && request.get() == MemberEnd.Request.DROP) {
                     LOG.warn(
                             "CONSORT-H709 group={} ends with this node, which had the only copy of its state,"
                                     + " in memory",

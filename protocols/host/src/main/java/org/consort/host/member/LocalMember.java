@@ -203,6 +203,13 @@ public final class LocalMember {
         return parts.statistics.hasLastCopy();
     }
 
+    /** Returns true if this is a member of a group in memory that has entries. May be called from any thread. */
+    public boolean hasStateInMemory() {
+        return context.isServing()
+                && !parts.state.isDurable()
+                && parts.state.lineage().entries() > 0;
+    }
+
     /** See {@link org.consort.GroupSpi#hasCrashed}. May be called from any thread. */
     public boolean hasCrashed(String formerMember) {
         return parts.statistics.hasCrashed(formerMember);

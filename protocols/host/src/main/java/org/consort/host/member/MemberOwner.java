@@ -38,6 +38,9 @@ public interface MemberOwner {
     /** Returns whether, and how, the user has requested to leave the group. */
     MemberEnd.Request request();
 
+    /** Returns true if the operator has configured a protocol, which then overrides the protocol of a backup. */
+    boolean isProtocolNamed();
+
     /** Returns the configured seeds, which are the addresses at which the node looks for its group. */
     List<String> seeds();
 

@@ -21,6 +21,7 @@ import org.consort.host.change.update.ProtocolBundleUpdate;
 import org.consort.host.change.update.RollingUpgrade;
 import org.consort.host.change.update.TransportBundleUpdate;
 import org.consort.host.direct.DirectMessages;
+import org.consort.host.durable.backup.BackupRestore;
 import org.consort.host.durable.recovery.GroupRecovery;
 import org.consort.host.durable.recovery.Replicas;
 import org.consort.host.durable.recovery.TransportRedirect;
@@ -172,8 +173,20 @@ final class Parts {
                 redirect,
                 owner.pendingOverwrites());
         remainingCopies = new RemainingCopies(context, state, retained, peerLinks, upcalls);
+        BackupRestore backup = new BackupRestore(context, state, membership, models, owner.isProtocolNamed());
         joiner = new Joiner(
-                context, state, retained, membership, models, peerLinks, search, recovery, crashReports, redirect);
+                context,
+                state,
+                retained,
+                membership,
+                models,
+                peerLinks,
+                search,
+                recovery,
+                crashReports,
+                redirect,
+                backup,
+                owner.rescue());
         retention = new LogRetention(context, state, peerLinks);
         sponsor = new Sponsor(
                 context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);

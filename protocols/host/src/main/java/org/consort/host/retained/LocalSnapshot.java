@@ -21,6 +21,7 @@ import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.base.wire.ViewCodec;
+import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.ModelStandIn;
 import org.consort.host.kernel.log.StateMachineLookup;
@@ -70,6 +71,9 @@ public final class LocalSnapshot {
      */
     private final Map<String, ModelStandIn> standIns = new LinkedHashMap<>();
 
+    /** Present if an earlier process has saved this snapshot. Its models are then in a file, and not in spools. */
+    private Optional<SavedCopy> saved = Optional.empty();
+
     private long memoryBytesEach;
     private int users = 1;
     private volatile boolean isConsumed;
@@ -92,6 +96,28 @@ public final class LocalSnapshot {
         this.directory = directory;
         this.fallbackBytes = fallbackBytes;
         this.failed = failed;
+    }
+
+    /**
+     * Creates a snapshot that is in the files of an earlier process. The last {@link #close} deletes them.
+     *
+     * @param standIns the result of {@link #writeStandIns}, if it is known
+     */
+    public static LocalSnapshot ofFiles(SavedCopy saved, Optional<ByteReader> standIns, GroupContext groupContext) {
+        LocalSnapshot copy = new LocalSnapshot(
+                saved.head(),
+                groupContext.executors().transfer(),
+                groupContext.environment().dataDirectory(),
+                0,
+                (same, model, never) -> {});
+        copy.saved = Optional.of(saved);
+        standIns.ifPresent(copy::readStandIns);
+        return copy;
+    }
+
+    /** Returns the saved copy that this snapshot reads, if it is {@linkplain #ofFiles in files}. */
+    Optional<SavedCopy> saved() {
+        return saved;
     }
 
     /** Takes a snapshot of each model's current state. Must be called on the group's thread. */
@@ -280,17 +306,59 @@ public final class LocalSnapshot {
      * Returns true if all models have written their states. Must be called on the transfer executor, after
      * {@link #spool}.
      */
-    boolean isComplete() {
+    public boolean isComplete() {
         return spools.size() == names.size();
     }
 
-    /** Restores all models from their spools. Must be called on the transfer executor, after {@link #spool}. */
+    /**
+     * Restores all models from their spools or their file. Must be called on the transfer executor, after
+     * {@link #spool}.
+     */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
         if (!isComplete()) {
             throw new IOException("it is gone");
         }
-        restoreSpooled(models);
+        if (saved.isPresent()) {
+            // A model that is not installed is skipped, because the caller then refuses the head, and can try again.
+            saved.get().files().read(in -> GroupSnapshot.read(in, (name, state) -> restore(models, name, state)));
+        } else {
+            restoreSpooled(models);
+        }
         return head;
+    }
+
+    private static void restore(StateMachineLookup models, String name, InputStream state) throws IOException {
+        for (StateMachineLookup.Model model : models.all()) {
+            if (model.name().equals(name)) {
+                model.machine().restore(state);
+            }
+        }
+    }
+
+    /**
+     * Writes this snapshot in the format of {@link GroupSnapshot}. Must be called on the transfer executor.
+     *
+     * @param spooled the result of {@link #spooled}
+     */
+    public void writeTo(Map<String, Spool> spooled, OutputStream out) throws IOException {
+        if (saved.isPresent()) {
+            saved.get().files().read(in -> in.transferTo(out));
+        } else {
+            GroupSnapshot.ofSpools(head, spooled).writeTo(out);
+        }
+    }
+
+    /** Writes the events that are buffered for the models whose bundles were missing, and returns the writer. */
+    public synchronized ByteWriter writeStandIns(ByteWriter out) {
+        out.putInt(standIns.size());
+        standIns.forEach((name, standIn) -> standIn.write(out.putText(name)));
+        return out;
+    }
+
+    private void readStandIns(ByteReader in) {
+        for (int left = in.getInt(); left > 0; left--) {
+            standIns.put(in.getText(), ModelStandIn.read(in));
+        }
     }
 
     /**
@@ -312,8 +380,7 @@ public final class LocalSnapshot {
         GroupSnapshot.ofSpools(head, Map.of()).writeTo(headBytes);
         ByteWriter notes = new ByteWriter();
         ViewCodec.texts(notes, names);
-        notes.putInt(standIns.size());
-        standIns.forEach((name, standIn) -> standIn.write(notes.putText(name)));
+        writeStandIns(notes);
         Map<String, List<?>> models = new HashMap<>();
         spooled().forEach((name, spool) -> models.put(name, spool.detach()));
         spools.keySet().removeAll(models.keySet());
@@ -326,9 +393,7 @@ public final class LocalSnapshot {
         LocalSnapshot copy = new LocalSnapshot(head, transfer, directory, 0, (same, model, never) -> {});
         ByteReader notes = ByteReader.of((byte[]) parts.get(1));
         copy.names.addAll(ViewCodec.texts(notes));
-        for (int left = notes.getInt(); left > 0; left--) {
-            copy.standIns.put(notes.getText(), ModelStandIn.read(notes));
-        }
+        copy.readStandIns(notes);
         ((Map<?, ?>) parts.get(2))
                 .forEach((name, spool) -> copy.spools.put((String) name, Spool.attach(directory, (List<?>) spool)));
         return copy;
@@ -352,6 +417,7 @@ public final class LocalSnapshot {
         transfer.execute(() -> {
             spools.values().forEach(Spool::discard);
             spools.clear();
+            saved.ifPresent(copy -> copy.files().delete());
         });
     }
 }

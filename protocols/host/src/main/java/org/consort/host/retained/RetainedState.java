@@ -39,13 +39,23 @@ import org.slf4j.LoggerFactory;
  * see {@code docs/internals/adr/0041-retained-state.md}. The node also continues from the copy if a member sends it
  * only the entries that it has missed ({@code docs/internals/adr/0047-incremental-rejoin.md}). A node with a log on
  * disk keeps a copy so that it need not read its snapshot again, or as a spare if its protocol may be unable to read
- * the log. While the code of a node is restarted, the copy is kept as a {@link SuspendedState}.
+ * the log. While the code of a node is restarted, the copy is kept as a {@link SuspendedState}, and between two
+ * processes as a {@link SavedCopy}.
  *
  * <p>Used on the group's thread; the state itself is written and read on the transfer executor.
  */
 public final class RetainedState {
 
     private static final Logger LOG = LoggerFactory.getLogger(RetainedState.class);
+
+    /**
+     * A copy for the next node, with one reference that its receiver has to close.
+     *
+     * @param notes what the next node needs to know about the copy
+     * @param isHandedOver whether the other members had agreed to continue without this node
+     */
+    @SuppressWarnings("ArrayRecordComponent") // An array component is safe, because instances are never compared.
+    public record Kept(LocalSnapshot copy, byte[] notes, boolean isHandedOver) {}
 
     private final GroupContext groupContext;
     private final Consumer<LocalSnapshot> rescue;
@@ -85,6 +95,8 @@ public final class RetainedState {
     private volatile boolean isRescued;
 
     private boolean wasSuspended;
+    private boolean isHandedOver;
+    private volatile boolean hasReadFiles;
 
     /** @param rescue writes a copy of the group's state to a rescue file */
     public RetainedState(GroupContext groupContext, Consumer<LocalSnapshot> rescue) {
@@ -102,7 +114,7 @@ public final class RetainedState {
      * thread.
      */
     public boolean isOnlyInMemory() {
-        return index > 0 || isSpare && groupContext.isLogUnreadable(protocol);
+        return index > 0 && saved().isEmpty() || isSpare && groupContext.isLogUnreadable(protocol);
     }
 
     /** Returns the type of the protocol that the group ran on when the state was retained. */
@@ -214,6 +226,7 @@ public final class RetainedState {
         next = nextTimeline;
         isEmpty = of.lineage().entries() == 0;
         others = Set.copyOf(of.otherNames());
+        isHandedOver = of.excluded().isPresent() && !of.isAlone();
     }
 
     private void take(GroupState of, boolean asSpare) {
@@ -367,7 +380,92 @@ public final class RetainedState {
         }
     }
 
-    // ---- while the node is suspended
+    // ---- while the node is stopped or suspended
+
+    /** Spools and returns the copy in memory, or returns empty if there is none that the next node needs. */
+    public synchronized Optional<Kept> keep() {
+        return Optional.ofNullable(copy)
+                .filter(same -> index != 0 && !isEmpty && same.saved().isEmpty())
+                .map(same -> {
+                    same.spool();
+                    same.retain();
+                    return new Kept(same, notes(), isHandedOver);
+                });
+    }
+
+    private byte[] notes() {
+        ByteWriter notes = new ByteWriter()
+                .putFlag(isRescued)
+                .putLong(rank)
+                .putLong(digest)
+                .putLong(next);
+        ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
+        notes.putInt(tail.progress().size());
+        tail.progress().forEach(notes::putLong);
+        notes.putInt(tail.entries().size());
+        tail.entries().forEach(entry -> TailCodec.write(notes, entry));
+        return notes.toBytes();
+    }
+
+    /** Returns the retained copy if an earlier process has saved it. May be called from any thread. */
+    public Optional<SavedCopy> saved() {
+        return Optional.ofNullable(copy).flatMap(LocalSnapshot::saved);
+    }
+
+    /** Returns true if an incarnation has called {@link #filesRead}. May be called from any thread. */
+    public boolean hasReadFiles() {
+        return hasReadFiles;
+    }
+
+    /** Records that {@link #found} was called for all saved copies. */
+    public void filesRead() {
+        hasReadFiles = true;
+    }
+
+    /**
+     * Takes over a copy that an earlier node has saved. The copy goes to a rescue file if it was used, or if a
+     * suspended node has left another state.
+     *
+     * @param notes the {@link Kept#notes}, or empty if no node may continue with the copy
+     */
+    public void found(LocalSnapshot saved, Optional<byte[]> notes) {
+        GroupSnapshot.Head head = saved.head();
+        if (index == 0 && notes.isPresent()) {
+            adopt(ByteReader.of(notes.get()), saved);
+            groupContext.notes().lastViewLost(false);
+            return;
+        }
+        if (index != head.lastIndex() || timeline != head.view().timeline()) {
+            rescue.accept(saved);
+        }
+        saved.close();
+    }
+
+    /**
+     * Gives up the retained state of a node that has left the group. The files of a saved copy stay, and count as
+     * unused, because this node has not served the copy.
+     *
+     * @return a future that completes when the next node can continue with those files
+     */
+    public CompletableFuture<Void> leave() {
+        Optional<SavedCopy> saved = saved();
+        Optional.ofNullable(copy).filter(same -> saved.isPresent()).ifPresent(LocalSnapshot::retain);
+        discard();
+        return saved.map(files -> CompletableFuture.runAsync(
+                        () -> markUnused(files), groupContext.executors().transfer()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    }
+
+    private void markUnused(SavedCopy saved) {
+        try {
+            saved.files().mark(false);
+        } catch (IOException e) {
+            LOG.error(
+                    "CONSORT-H425 group={} the saved state becomes a rescue file at the next start: {}",
+                    groupContext.requestedSettings().name(),
+                    e.toString());
+        }
+    }
 
     /**
      * Hands the retained state, if there is any, over to the next node in this process. That needs no disk space.
@@ -376,27 +474,15 @@ public final class RetainedState {
      * @return a future that completes on that executor
      */
     public synchronized CompletableFuture<Void> suspend(Supplier<Set<LocalSnapshot>> unsaved) {
-        Optional<LocalSnapshot> kept = Optional.ofNullable(copy).filter(same -> index != 0 && !isEmpty);
-        kept.ifPresent(LocalSnapshot::spool);
-        kept.ifPresent(LocalSnapshot::retain);
-        ByteWriter notes = new ByteWriter()
-                .putFlag(isRescued)
-                .putLong(rank)
-                .putLong(digest)
-                .putLong(next);
+        Optional<LocalSnapshot> kept = keep().map(Kept::copy);
+        byte[] notes = notes();
         isRescued = true;
-        ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
-        notes.putInt(tail.progress().size());
-        tail.progress().forEach(notes::putLong);
-        notes.putInt(tail.entries().size());
-        tail.entries().forEach(entry -> TailCodec.write(notes, entry));
         return CompletableFuture.runAsync(
                 () -> {
                     Set<LocalSnapshot> toRescue = new LinkedHashSet<>(unsaved.get());
                     // A copy that lacks a model goes to a rescue file, because no node may continue with it.
                     kept.filter(each -> !each.isComplete()).ifPresent(toRescue::add);
-                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes.toBytes(), toRescue)
-                            .put(groupContext);
+                    new SuspendedState(kept.filter(LocalSnapshot::isComplete), notes, toRescue).put(groupContext);
                 },
                 groupContext.executors().transfer());
     }
@@ -459,8 +545,8 @@ public final class RetainedState {
     }
 
     /**
-     * Returns true if the retained state was taken over from a suspended node. The other nodes may then be suspended
-     * too, with newer state.
+     * Returns true if the retained state was taken over from a suspended or stopped node. The other nodes may then be
+     * down too, with newer state.
      */
     public boolean wasSuspended() {
         return wasSuspended;

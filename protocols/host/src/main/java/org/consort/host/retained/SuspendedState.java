@@ -30,6 +30,8 @@ record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalS
         String group = groupContext.requestedSettings().name();
         Set<LocalSnapshot> all = new LinkedHashSet<>(unsaved);
         retained.ifPresent(all::add);
+        // The next node finds the copies that are in files.
+        all.removeIf(copy -> copy.saved().isPresent());
         List<List<?>> copies = new ArrayList<>();
         for (LocalSnapshot copy : all) {
             try {

@@ -29,10 +29,11 @@ final class Help {
         run [--home DIR]
         Run a container in the foreground
 
-        stop [--force] [--home DIR]
-        Hand the node's work over to other nodes, and stop the container
-        The hand-over takes at most 90 s by default. --force skips it, and kills the container after 20 s.
-        Without --force, the command refuses if the node runs work that can't be handed over.
+        stop [--force] [--drop-state] [--home DIR]
+        Hand the node's work over to other nodes, save the state of groups in memory, and stop the container
+        The hand-over takes at most 90 s by default. --force skips it, and kills a container that hangs for 20 s.
+        Without --force, the command refuses if the node runs work that can't be handed over, or can't save its state.
+        --drop-state deletes this node's state of its groups in memory, also if the container is not running.
 
         status [--wait DURATION] [--local] [--json] [--watch] [--home DIR]
         Show the groups and any problems. Exit code 0: healthy, 1: not running, 2: unhealthy
@@ -43,7 +44,7 @@ final class Help {
 
         upgrade ARCHIVE [--wait DURATION] [--force] [--home DIR]
         Replace this distribution by an archive or a folder, and restart the container
-        Your data and your files in etc and deploy are kept. --force upgrades even if that loses running work, or if no other node has the group's state.
+        Your data and your files in etc and deploy are kept. --force upgrades even if that loses running work, or a state that can't be saved.
         If the distribution is a symbolic link, the new version goes next to the old one, and the link is switched.
         A container that was started with 'run' needs such a link. It keeps running: restart it with its service manager.
         Exit code 1: nothing has changed, 2: the new version is installed, but has not started within --wait (300s).

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -20,11 +21,13 @@ import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
 import org.consort.commands.Json;
 import org.consort.internal.ClientConnection;
+import org.consort.launcher.BackupCommands;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
+import org.consort.launcher.client.SavedStates;
 
 /**
  * The commands that start, stop and connect to the container of a home. A method that returns an {@code int} returns
@@ -36,6 +39,9 @@ import org.consort.launcher.client.HomeFolders;
 record Lifecycle(Path base, Path home) {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
+
+    /** The time within which a container that has failed to save its state tries again. */
+    private static final Duration NEXT_SAVE = Duration.ofSeconds(3);
 
     /** Returns the shell command with which {@code bin/consort} replaces its own process by the container. */
     String run() throws IOException {
@@ -127,16 +133,31 @@ record Lifecycle(Path base, Path home) {
                 out);
     }
 
-    /** Stops the container without its hand-over, and kills it if it does not stop. */
-    void stopNow() throws IOException {
-        if (ContainerProcess.in(home).isPresent()) {
+    /** Implements {@code consort stop}. */
+    void stop(CommandLine line) throws IOException {
+        boolean force = line.has("--force");
+        boolean drops = line.has("--drop-state");
+        if (!force) {
+            HandOver.refuseIfWorkIsLost(home);
+        } else if (ContainerProcess.in(home).isPresent()) {
             HandOver.skip(home);
         }
-        stop(true);
+        if (!force && !drops) {
+            new SavedStates(home).refuseIfUnableToSave();
+        }
+        stop(force, drops);
+        if (drops) {
+            SavedStates.drop(BackupCommands.dataDirectory(home));
+        }
     }
 
-    /** Stops the container gracefully. If {@code force} is true, kills a container that does not stop in time. */
-    void stop(boolean force) throws IOException {
+    /**
+     * Stops the container gracefully.
+     *
+     * @param force whether to kill a container that does not stop in time, or can't save its state
+     * @param drops whether the state is not needed, so that it is no failure if the container can't save it
+     */
+    void stop(boolean force, boolean drops) throws IOException {
         Optional<ProcessHandle> running = ContainerProcess.in(home);
         if (running.isEmpty()) {
             System.out.println("not running in " + home);
@@ -144,19 +165,29 @@ record Lifecycle(Path base, Path home) {
         }
         long pid = running.get().pid();
         long logged = log().length();
+        SavedStates saved = new SavedStates(home);
+        BooleanSupplier hasEnded = () -> !ContainerProcess.isAlive(pid);
         if (!running.get().destroy()) {
             throw new IOException("cannot stop pid " + pid);
-        } else if (HandOver.awaitEnd(List.of(home), () -> !ContainerProcess.isAlive(pid), STOP_TIMEOUT)) {
+        }
+        HandOver.awaitEnd(List.of(home), () -> hasEnded.getAsBoolean() || saved.hasFailed(), STOP_TIMEOUT);
+        boolean hasStopped = ContainerProcess.await(saved.hasFailed() ? NEXT_SAVE : Duration.ZERO, hasEnded);
+        if (!hasStopped && (force || drops && saved.hasFailed())) {
+            running.get().destroyForcibly();
+            ContainerProcess.await(STOP_TIMEOUT, hasEnded);
+            Files.deleteIfExists(home.resolve("run/consort.pid"));
+            Files.deleteIfExists(new AdminSocket(home).file());
+            System.out.println("killed pid " + pid
+                    + (saved.hasFailed() ? ": it can't save its state" : ": it did not stop within 20 s"));
+        }
+        if (!drops) {
+            saved.check();
+        }
+        if (hasStopped) {
             System.out.println("stopped");
             findInLog(logged, ".* (the hand-over (is incomplete|has failed).*)", "$1")
                     .forEach(System.out::println);
-            findInLog(logged, ".*CONSORT-H709 (.*)", "$1").forEach(System.out::println);
-        } else if (force) {
-            running.get().destroyForcibly();
-            Files.deleteIfExists(home.resolve("run/consort.pid"));
-            Files.deleteIfExists(new AdminSocket(home).file());
-            System.out.println("killed pid " + pid + ": it did not stop within 20 s");
-        } else {
+        } else if (!force && !hasEnded.getAsBoolean()) {
             throw new IOException("pid " + pid + " is still running after 20 s: see " + log() + ", or use --force");
         }
     }

@@ -16,7 +16,6 @@ import org.consort.launcher.BackupCommands;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ApiClient;
 import org.consort.launcher.client.ContainerProcess;
-import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.Terminal;
 import org.consort.launcher.client.TrustedPaths;
 import org.consort.launcher.client.WatchOption;
@@ -137,14 +136,7 @@ public final class Main {
         switch (verb) {
             case "create" -> new CreateCommand(BASE, home, line).run();
             case "run" -> System.out.println(container.run());
-            case "stop" -> {
-                if (line.has("--force")) {
-                    container.stopNow();
-                } else {
-                    HandOver.refuseIfWorkIsLost(home);
-                    container.stop(false);
-                }
-            }
+            case "stop" -> container.stop(line);
             case "example" -> ExampleRun.run(operands);
             case "prepare" -> Lifecycle.archiveClasses(BASE);
             case "completion" -> help.completion(operands).forEach(System.out::println);

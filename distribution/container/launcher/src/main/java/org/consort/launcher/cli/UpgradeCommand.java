@@ -1,7 +1,7 @@
 package org.consort.launcher.cli;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,6 +16,7 @@ import org.consort.commands.CommandLine;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.HandOver;
+import org.consort.launcher.client.SavedStates;
 import org.consort.launcher.client.TrustedPaths;
 
 /**
@@ -119,25 +120,25 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
 
     /** Throws if a restart could lose a group's state. Returns whether the container is healthy. */
     private boolean checkRestart(Path checked) throws IOException {
-        ByteArrayOutputStream status = new ByteArrayOutputStream();
         boolean isHealthy = false;
         try {
-            isHealthy = new AdminSocket(checked).status("--json --local", Duration.ZERO, status) == 0;
+            isHealthy =
+                    new AdminSocket(checked).status("--json --local", Duration.ZERO, OutputStream.nullOutputStream())
+                            == 0;
         } catch (IOException | CommandException e) {
             // Do not abort if the container has not opened its socket. It is still starting, and may be stuck in a
             // broken version.
             if (!(e instanceof ConnectException) && !line.has("--force")) {
                 throw new IOException(
-                        "cannot check whether the node in " + checked + " has the only copy of its group's state."
+                        "cannot check whether the node in " + checked + " can save the state of its groups."
                                 + " Try again, or use --force to upgrade without the check. The reason: "
                                 + e.getMessage(),
                         e);
             }
             System.err.println("consort: " + e.getMessage());
         }
-        if (!line.has("--force") && status.toString(StandardCharsets.UTF_8).contains("\"lastCopy\":true")) {
-            throw new IOException("the node in " + checked + " has the only copy of its group's state, in memory:"
-                    + " start another member first, or use --force and lose the state");
+        if (!line.has("--force")) {
+            new SavedStates(checked).refuseIfUnableToSave();
         }
         return isHealthy;
     }
@@ -167,7 +168,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
             throws IOException, InterruptedException {
         Optional<String> options = restarted.flatMap(ContainerProcess::environmentOptions);
         if (restarted.isPresent()) {
-            new Lifecycle(base, home).stop(line.has("--force"));
+            new Lifecycle(base, home).stop(line.has("--force"), false);
         }
         try {
             Path installed = installation.install();
@@ -180,7 +181,7 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         } catch (IOException e) {
             System.err.println("consort: " + e.getMessage() + "; restoring the old version");
             if (restarted.isPresent()) {
-                new Lifecycle(base, home).stop(true);
+                new Lifecycle(base, home).stop(true, false);
             }
             installation.undo();
             if (restarted.isPresent()) {

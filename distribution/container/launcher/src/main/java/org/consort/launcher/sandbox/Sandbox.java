@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.consort.commands.CommandLine;
 import org.consort.launcher.client.HandOver;
 import org.consort.launcher.client.HomeFolders;
+import org.consort.launcher.client.SavedStates;
 import org.consort.launcher.client.TrustedPaths;
 
 /** Implements {@code consort sandbox}: starts, shows and stops a group on this machine. */
@@ -126,16 +127,28 @@ public final class Sandbox {
 
     private int stop() throws IOException {
         List<ProcessHandle> running = new ArrayList<>();
+        List<SavedStates> states = new ArrayList<>();
         for (SandboxMember member : members()) {
             if (!line.has("--force")) {
                 HandOver.refuseIfWorkIsLost(member.home());
+                new SavedStates(member.home()).refuseIfUnableToSave();
             }
-            member.process().ifPresent(running::add);
+            member.process().ifPresent(process -> {
+                running.add(process);
+                states.add(new SavedStates(member.home()));
+            });
         }
         running.forEach(ProcessHandle::destroy);
         List<Path> homes = members().stream().map(SandboxMember::home).toList();
-        if (!HandOver.awaitEnd(
-                homes, () -> running.stream().noneMatch(ProcessHandle::isAlive), Duration.ofSeconds(STOP_SECONDS))) {
+        boolean haveEnded = HandOver.awaitEnd(
+                homes,
+                () -> running.stream().noneMatch(ProcessHandle::isAlive)
+                        || states.stream().anyMatch(SavedStates::hasFailed),
+                Duration.ofSeconds(STOP_SECONDS));
+        for (SavedStates each : states) {
+            each.check();
+        }
+        if (!haveEnded) {
             running.stream().filter(ProcessHandle::isAlive).forEach(each -> {
                 System.out.println("killing pid " + each.pid() + ": it did not stop within " + STOP_SECONDS + " s");
                 each.destroyForcibly();
@@ -144,8 +157,7 @@ public final class Sandbox {
         System.out.println(
                 running.isEmpty()
                         ? "no sandbox is running in " + folder
-                        : "stopped; homes and logs are in " + folder
-                                + (frontEnds.isPresent() ? ", and so is the data" : ", which you may delete"));
+                        : "stopped; homes, logs and data are in " + folder);
         return OK;
     }
 }

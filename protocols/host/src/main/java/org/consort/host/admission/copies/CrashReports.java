@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.consort.Member;
@@ -207,11 +206,7 @@ public final class CrashReports implements MembershipListener {
             context.finish(End.MUST_REJOIN, "the clock of this node was set back since its last start");
             return;
         }
-        // Does not wait for former members at whose loopback address no process listens. This lets the nodes of one
-        // machine be stopped and then restarted one after the other.
-        List<String> others = new ArrayList<>(last.others());
-        others.removeIf(name -> context.environment().isVacant(last.leftBehind().getOrDefault(name, "")));
-        context.notes().wasWith(others);
+        context.notes().wasWith(last.others());
         last.addresses().forEach(onAddress);
     }
 
@@ -245,6 +240,16 @@ public final class CrashReports implements MembershipListener {
             if (report != null) {
                 send(report, peers.members(), nowNanos);
             }
+        }
+    }
+
+    /**
+     * Sends the reports of this node's earlier incarnations to a node that has asked to join. That node needs them with
+     * the response, to tell whether its saved state is outdated.
+     */
+    public void sendOwnReports(MemberId to, long nowNanos) {
+        for (CrashReport report : context.notes().reports()) {
+            sender.send(to, FrameKind.CRASH_REPORT, report.write(new ByteWriter()), nowNanos);
         }
     }
 
@@ -297,6 +302,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     private void accept(CrashReport report, long nowNanos) {
+        retained.saved().ifPresent(saved -> saved.noteEnded(report));
         // Updates the last-view file, because the crashed node has retained no state and no longer counts as missing.
         // If that node is about to rejoin, the next view that is written either includes it as a member or no longer
         // has its name.
@@ -532,14 +538,6 @@ public final class CrashReports implements MembershipListener {
         return addresses;
     }
 
-    private Map<String, String> leftBehind() {
-        Map<String, String> addresses = new TreeMap<>();
-        state.view().members().stream()
-                .filter(member -> !member.id().equals(context.self()))
-                .forEach(member -> addresses.put(member.name(), state.addressOf(member)));
-        return addresses;
-    }
-
     /** Passes the new message to the crash reporter. If that fails, the reporter does not send an outdated report. */
     private void report(Update update) {
         try {
@@ -691,18 +689,12 @@ public final class CrashReports implements MembershipListener {
      *
      * @param left whether the other members have agreed on a view without this member, or there are no other members.
      *     If not, they may be waiting for its report
-     * @param isSuspended whether this node is about to return. The other members may then be suspended too, so that
-     *     their ports are closed although they still have the state
      */
-    public void close(boolean left, boolean isSuspended) {
-        // Keeps the last view, because the other members still have the group's state. If this node returns, it must
-        // get an answer from them before it may bootstrap the group.
-        Optional<LastView> remembered = left && !state.otherNames().isEmpty()
-                ? end.map(last -> new LastView(
-                        last,
-                        List.copyOf(state.otherNames()),
-                        addressesOfOthers(),
-                        isSuspended ? Map.of() : leftBehind()))
+    public void close(boolean left) {
+        // Keeps the last view if other members still have the group's state, because this node must get an answer from
+        // them before it may bootstrap the group. If this node keeps the state, the view outdates their older copies.
+        Optional<LastView> remembered = left && (!state.otherNames().isEmpty() || retained.index() > 0)
+                ? end.map(last -> new LastView(last, List.copyOf(state.otherNames()), addressesOfOthers(), Map.of()))
                 : Optional.empty();
         // The report is withdrawn only if this member was alone. Other members may have missed that this member has
         // left, and would wait for it.

@@ -387,6 +387,18 @@ public final class Seeds {
         return first && !hidden;
     }
 
+    /**
+     * Returns true if more than half of the configured seeds are this node, or have answered that they are not in the
+     * group. Seeds that are looked up have their own quorum instead.
+     */
+    public boolean hasMajorityAnswered() {
+        long answered = configured.stream()
+                .flatMap(address -> at(address).stream())
+                .filter(seed -> seed.status == Status.SELF || seed.status == Status.NOT_IN)
+                .count();
+        return quorum > 0 || configured.isEmpty() || 2 * answered > configured.size();
+    }
+
     /** Returns the names of the nodes that have answered that they are not in the group either. */
     public List<String> others() {
         return all.values().stream()

@@ -32,6 +32,7 @@ import org.consort.host.base.wire.JoinRequest;
 import org.consort.host.base.wire.JoinResponse;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.durable.backup.BackupRestore;
+import org.consort.host.durable.backup.StateRescue;
 import org.consort.host.durable.recovery.GroupRecovery;
 import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
@@ -42,7 +43,6 @@ import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.models.MemberModels;
-import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
@@ -85,6 +85,7 @@ public final class Joiner {
     private final CrashReports crashReports;
     private final TransportRedirect redirect;
     private final RetainedStateRestart retainedRestart;
+    private final BootstrapRules bootstrap;
     private final BackupRestore backup;
     private @Nullable StateReceiver receiver;
     private int stalls;
@@ -99,7 +100,9 @@ public final class Joiner {
             GroupSearch search,
             GroupRecovery recovery,
             CrashReports crashReports,
-            TransportRedirect redirect) {
+            TransportRedirect redirect,
+            BackupRestore backup,
+            StateRescue rescue) {
         this.context = context;
         this.state = state;
         this.retained = retained;
@@ -110,8 +113,10 @@ public final class Joiner {
         this.recovery = recovery;
         this.crashReports = crashReports;
         this.redirect = redirect;
-        this.retainedRestart = new RetainedStateRestart(context, state, retained, membership, models, search, redirect);
-        this.backup = new BackupRestore(context, state, membership, models);
+        this.retainedRestart =
+                new RetainedStateRestart(context, state, retained, membership, models, search, redirect, crashReports);
+        this.bootstrap = new BootstrapRules(context, state, search.seeds(), rescue);
+        this.backup = backup;
     }
 
     // ---- 1. search
@@ -120,7 +125,7 @@ public final class Joiner {
      * Advances the search for the group. Called at every tick while this node is searching, and when a link comes up.
      */
     public void search(long nowNanos) {
-        if (!crashReports.isReading() && !models.isRestoring()) {
+        if (!crashReports.isReading() && !retainedRestart.isBusy()) {
             if (recovery.hasLog()) {
                 state.memberAddresses().forEach(search::addCandidate);
             }
@@ -189,7 +194,7 @@ public final class Joiner {
     /** Handles the response to a join request of this node. */
     public void answered(MemberId from, JoinResponse response, long nowNanos) {
         Optional<Seed> seed = search.seedOf(from);
-        if (models.isRestoring() || seed.isEmpty()) {
+        if (retainedRestart.isBusy() || seed.isEmpty()) {
             return;
         }
         search.learnFrom(response);
@@ -369,14 +374,21 @@ public final class Joiner {
     // ---- if no member is found
 
     private void endRound(long nowNanos) {
-        if (receiver != null || models.isRestoring() || !search.endRound()) {
+        if (receiver != null || retainedRestart.isBusy() || !search.endRound()) {
             return;
         }
         Decision decision = decide(unheard(nowNanos));
-        if (decision.action() == Action.CONTINUE) {
+        Optional<String> obstacle = decision.action() == Action.BOOTSTRAP ? bootstrap.obstacle() : Optional.empty();
+        if (retainedRestart.giveUpIfOutdated(decision.action())) {
+            search.pause(nowNanos);
+        } else if (decision.action() == Action.CONTINUE) {
             retainedRestart.restore();
         } else if (decision.action() != Action.BOOTSTRAP) {
             keepSearching(decision, nowNanos);
+        } else if (obstacle.isPresent()) {
+            search.pause(nowNanos);
+            context.status().misconfigured(obstacle.get(), nowNanos);
+            context.explain(search.seeds().explain(obstacle.get()));
         } else if (models.isUsed()) {
             context.finish(End.MUST_REJOIN, "the group whose state this node was restoring is gone");
         } else if (context.notes().hasBackup()) {
@@ -404,25 +416,25 @@ public final class Joiner {
         if (!search.isContactWaitOver(nowNanos)) {
             doubts.add(Doubt.UNKNOWN_MEMBERS);
         }
-        return search.seeds().unheard(former, doubts);
+        Unheard all = search.seeds().unheard(former, doubts);
+        if (retained.saved().isEmpty() || retainedRestart.isOutdated()) {
+            return all;
+        }
+        // A saved state does not wait for the nodes that only others name. The group can have continued only with the
+        // nodes that this node knew, and their answers show whether it has.
+        former.retainAll(all.nodes());
+        return new Unheard(former, all.doubts());
     }
 
     private Decision decide(Unheard unheard) {
-        Bootstrap bootstrap = context.settings().bootstrap();
-        StateCopy own = recovery.describe();
+        StateCopy own = recovery.describe().exists() ? recovery.describe() : bootstrap.own();
         Optional<Force> force = retainedRestart.dueForce().filter(how -> retained.index() > 0);
-        if (!own.exists()
-                && hasProtocol()
-                && (bootstrap == Bootstrap.ALWAYS
-                        || bootstrap == Bootstrap.AUTO && search.seeds().isFirst())) {
-            own = StateCopy.BOOTSTRAP_NODE;
-        }
         if (force.isPresent()) {
             own = retained.describe();
-        } else if (bootstrap == Bootstrap.ALWAYS && !own.isDurable() && !retained.wasSuspended()) {
+        } else if (context.settings().bootstrap() == Bootstrap.ALWAYS && !own.isDurable() && !retained.wasSuspended()) {
             force = Optional.of(Force.IF_BLOCKED);
         }
-        Map<String, StateCopy> copies = search.seeds().copies();
+        Map<String, StateCopy> copies = bootstrap.others();
         Decision decision = RecoveryPolicy.decide(context.self().name(), own, copies, unheard, force);
         Optional<StateCopy> longer =
                 RecoveryPolicy.longerLog(own, own.tail(), copies).map(Map.Entry::getValue);
@@ -433,14 +445,6 @@ public final class Joiner {
         return RecoveryPolicy.decide(context.self().name(), retained.describe(), copies, unheard, force);
     }
 
-    /**
-     * Returns true if the configured protocol is installed. A node without that protocol can still ask to join, because
-     * the group may have changed to another protocol.
-     */
-    private boolean hasProtocol() {
-        return !(state.stack().factory() instanceof ProtocolStandIn);
-    }
-
     private void keepSearching(Decision decision, long nowNanos) {
         search.pause(nowNanos);
         search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
@@ -449,7 +453,7 @@ public final class Joiner {
             return;
         }
         String why = decision.why();
-        if (!hasProtocol() && retained.index() == 0) {
+        if (!bootstrap.hasProtocol() && retained.index() == 0) {
             why = "this node can't bootstrap the group without protocol '"
                     + state.namedStack().protocol() + "'; it has "
                     + context.modules().protocolTypes() + ": install that bundle, or correct 'protocol'";
@@ -486,11 +490,6 @@ public final class Joiner {
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
         }
-        boolean bootstraps = !own.exists()
-                && hasProtocol()
-                && context.settings().bootstrap() != Bootstrap.NEVER
-                && !context.notes().isLastViewLost()
-                && search.seeds().mayBootstrap();
         return new JoinResponse(
                 JoinResponse.Verdict.NOT_IN,
                 context.status().stateDetail(),
@@ -498,7 +497,7 @@ public final class Joiner {
                 addresses,
                 0,
                 List.copyOf(retained.mayHaveState()),
-                bootstraps ? StateCopy.BOOTSTRAP_NODE : own);
+                own.exists() ? own : bootstrap.answer());
     }
 
     // ---- if a step fails

@@ -1,5 +1,6 @@
 package org.consort.host.admission.join;
 
+import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,8 +11,12 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
+import org.consort.View;
+import org.consort.host.admission.copies.CrashReports;
 import org.consort.host.admission.discovery.GroupSearch;
+import org.consort.host.admission.policy.RecoveryPolicy.Action;
 import org.consort.host.base.metrics.ForceAdvice;
+import org.consort.host.base.wire.StateCopy;
 import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
@@ -21,6 +26,7 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
+import org.consort.host.retained.SavedCopy;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,8 +55,12 @@ final class RetainedStateRestart {
     private final MemberModels models;
     private final GroupSearch search;
     private final TransportRedirect redirect;
+    private final CrashReports crashReports;
     private Optional<ForceRequest> forced = Optional.empty();
     private boolean wasRefused;
+
+    /** True from the time that a saved state is restored and accepted. */
+    private boolean isUsingSaved;
 
     RetainedStateRestart(
             MemberContext context,
@@ -59,7 +69,9 @@ final class RetainedStateRestart {
             Membership membership,
             MemberModels models,
             GroupSearch search,
-            TransportRedirect redirect) {
+            TransportRedirect redirect,
+            CrashReports crashReports) {
+        this.crashReports = crashReports;
         this.context = context;
         this.state = state;
         this.retained = retained;
@@ -67,6 +79,40 @@ final class RetainedStateRestart {
         this.models = models;
         this.search = search;
         this.redirect = redirect;
+    }
+
+    /** Returns true while a state is being restored, or is about to be served. The search must not continue then. */
+    boolean isBusy() {
+        return models.isRestoring() || isUsingSaved;
+    }
+
+    /** Returns true if this node has a saved state that the group may have left behind. */
+    boolean isOutdated() {
+        return retained.saved()
+                .filter(saved -> saved.isOutdated(search.seeds().copies()))
+                .isPresent();
+    }
+
+    /**
+     * Moves an outdated saved state to a rescue file, if the group would otherwise continue with it, or if it keeps
+     * another node from continuing. Returns true if it did so.
+     *
+     * @param action what this node would do after the current round of the search
+     */
+    boolean giveUpIfOutdated(Action action) {
+        boolean isInTheWay = action == Action.WAIT
+                && retained.saved().filter(SavedCopy::hasRunAgain).isPresent()
+                && search.seeds().copies().values().stream().anyMatch(StateCopy::exists);
+        if (forced.isPresent() || !(isInTheWay || action == Action.CONTINUE && isOutdated())) {
+            return false;
+        }
+        LOG.warn(
+                "CONSORT-H426 group={} may have continued after this node saved its state at index {}, so that state is not"
+                        + " used, and becomes a rescue file",
+                context.name(),
+                retained.index());
+        retained.abandon();
+        return true;
     }
 
     /**
@@ -97,9 +143,20 @@ final class RetainedStateRestart {
         context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
         retained.makeRoom();
         models.restore(retained::restore, this::restored, e -> {
+            if (retained.saved().isPresent()) {
+                fail(e);
+                return;
+            }
             retained.abandon();
             context.finish(End.MUST_REJOIN, "the retained state can't be restored: " + e);
         });
+    }
+
+    private void fail(Throwable cause) {
+        String why = "the state that this node has saved in " + context.disk().where() + " can't be used: " + cause
+                + ". Correct that, or drop the state with 'consort stop --drop-state'";
+        LOG.error("CONSORT-H427 group={} {}", context.name(), why);
+        context.finish(End.FAILED, why);
     }
 
     private boolean hasProtocolFailed() {
@@ -173,6 +230,31 @@ final class RetainedStateRestart {
             search.pause(context.now());
             return;
         }
+        retained.saved().ifPresentOrElse(saved -> use(saved, () -> continueGroup(others)), () -> continueGroup(others));
+    }
+
+    /**
+     * Records on disk that the saved state is used, before anything is acknowledged. The mark keeps this node from
+     * using it again, and the last view of this incarnation outdates the copies of the other nodes.
+     */
+    private void use(SavedCopy saved, Runnable then) {
+        isUsingSaved = true;
+        context.executors().transfer().execute(() -> {
+            try {
+                saved.files().mark(true);
+                context.execute(() -> {
+                    if (crashReports.isPrepared(then)) {
+                        then.run();
+                    }
+                });
+            } catch (IOException e) {
+                context.execute(() -> fail(e));
+            }
+        });
+    }
+
+    private void continueGroup(Set<String> others) {
+        boolean isSaved = retained.saved().isPresent();
         long timeline = state.newTimeline(forced.isEmpty());
         if (applyTail(timeline)) {
             long last = state.lastIndex();
@@ -181,7 +263,11 @@ final class RetainedStateRestart {
             Optional<ForceRequest> granted = forced;
             forced = Optional.empty();
             retained.discard();
-            membership.continueAlone(timeline, granted.isPresent());
+            if (isSaved && granted.isEmpty()) {
+                resume(timeline);
+            } else {
+                membership.continueAlone(timeline, granted.isPresent());
+            }
             granted.ifPresent(request -> settle(
                     request,
                     new Outcome.Done<>(
@@ -189,6 +275,23 @@ final class RetainedStateRestart {
                             new StackChangeResult(
                                     state.epoch(), last, state.view().timeline(), List.copyOf(others)))));
         }
+    }
+
+    /** Continues with a saved state, under the configured policy. */
+    private void resume(long timeline) {
+        LOG.info("group={} member={} state=resumed index={}", context.name(), context.self(), state.lastIndex());
+        View next = state.viewAlone(timeline);
+        state.vote().forget();
+        membership.force(
+                state.namedStack(),
+                new View(
+                        timeline,
+                        next.number(),
+                        next.index(),
+                        context.settings().policy(),
+                        context.settings().staticMembers(),
+                        next.nextOrdinal(),
+                        next.members()));
     }
 
     /**
@@ -224,7 +327,7 @@ final class RetainedStateRestart {
      * Returns false if this node has retained no state, or is already restoring it.
      */
     boolean forceRetained(ProtocolStack wanted, Force how, CompletableFuture<Outcome<StackChangeResult>> outcome) {
-        if (retained.index() == 0 || models.isRestoring()) {
+        if (retained.index() == 0 || isBusy()) {
             return false;
         }
         refuseForce("superseded by a later request");

@@ -158,6 +158,7 @@ public final class Sponsor implements MembershipListener {
                     .orElseGet(() -> respond(Verdict.CATCH_UP, ""));
         }
         if (!context.isServing()) {
+            crashReports.sendOwnReports(request.joiner().id(), nowNanos);
             return joiner.notInGroup(request);
         }
         MemberId id = request.joiner().id();

@@ -19,8 +19,10 @@ public record MemberEnd(End cause, Request request, boolean isDistrusted, boolea
         NONE,
         /** Leave temporarily, because the code that runs the group is about to be restarted. */
         SUSPEND,
-        /** Leave permanently, and discard the group's state. */
-        LEAVE
+        /** Leave, and save the group's state for the next process. */
+        STOP,
+        /** Leave, and discard the group's state. */
+        DROP
     }
 
     /** What happens to a member's in-memory state when the member ends. */
@@ -41,11 +43,11 @@ public record MemberEnd(End cause, Request request, boolean isDistrusted, boolea
     }
 
     /**
-     * Returns what happens to the member's state. It is kept unless the user leaves the group, or no node may continue
-     * from it. The copies at other members are not relied on, because those members may end at the same time.
+     * Returns what happens to the member's state. It is kept unless the user drops it, or no node may continue from it.
+     * The copies at other members are not relied on, because those members may end at the same time.
      */
     public Fate fate() {
-        if (request == Request.LEAVE) {
+        if (request == Request.DROP) {
             return Fate.DROP;
         }
         if (cause == End.FAILED || cause == End.DIVERGED) {

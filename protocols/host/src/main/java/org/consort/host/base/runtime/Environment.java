@@ -107,14 +107,6 @@ public interface Environment {
      */
     List<String> addressesOf(String host, String port) throws IOException;
 
-    /**
-     * Returns true if the address is a loopback address at which no process listens. Unlike a connection attempt, this
-     * check can't be misled by a firewall. Does not block.
-     */
-    default boolean isVacant(String address) {
-        return false;
-    }
-
     /** Opens the storage for the files of a group. The caller closes it when it has left the group. */
     Disk disk(String group);
 
@@ -123,6 +115,16 @@ public interface Environment {
      * files that it needs while it runs.
      */
     boolean keepsFiles();
+
+    /**
+     * Returns the environment for a group that other machines can reach. Such a group must remember its members, so a
+     * node that {@linkplain #keepsFiles keeps no files} uses a default directory for it.
+     *
+     * @throws java.io.UncheckedIOException if the node can't write to the directory
+     */
+    default Environment forExposedGroup() {
+        return this;
+    }
 
     /**
      * Returns the directory for this node's files, such as rescue files and the spools of state transfers. It is

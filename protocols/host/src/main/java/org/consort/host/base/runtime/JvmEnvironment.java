@@ -1,14 +1,16 @@
 package org.consort.host.base.runtime;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -20,8 +22,6 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.consort.Registration;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.internal.Daemons;
@@ -41,6 +41,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     private final JvmPauses pauses = new JvmPauses();
     private final SecureRandom random = new SecureRandom();
+    private final String nodeName;
     private final DataDirectory dataDirectory;
     private final boolean keepsFiles;
     private final CrashReporter crashReporter;
@@ -56,6 +57,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
      * The latest disk of each group, so that this environment can close it if the group does not end in time to do so.
      */
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
+
+    private Optional<Path> defaultDirectory = Optional.empty();
+
+    /** The environment in the default directory, once a group needs it. */
+    private volatile Optional<JvmEnvironment> exposed = Optional.empty();
 
     /**
      * Creates an environment that stores its files in the given directory.
@@ -85,6 +91,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
             boolean keepsFiles,
             CrashReporter crashReporter,
             Map<String, List<?>> suspendedGroups) {
+        this.nodeName = nodeName;
         this.suspendedGroups = suspendedGroups;
         this.crashReporter = crashReporter;
         this.dataDirectory = new DataDirectory(dataDirectory);
@@ -217,22 +224,34 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         return disk;
     }
 
+    /** Sets the directory of {@link #forExposedGroup}, for an environment that keeps no files. */
+    public synchronized void setDefaultDirectory(Path directory) {
+        defaultDirectory = Optional.of(directory);
+    }
+
     @Override
-    public boolean isVacant(String address) {
-        Matcher loopback =
-                Pattern.compile("(127(?:\\.\\d+){3}|\\[[0:]+:1]):(\\d{1,5})").matcher(address);
-        if (!loopback.matches()) {
-            return false;
+    public synchronized Environment forExposedGroup() {
+        if (!keepsFiles && defaultDirectory.isEmpty()) {
+            return this;
         }
-        try (Socket socket = new Socket()) {
-            // The socket is only bound and does not listen, so with this option a node that is just starting can still
-            // bind the same port.
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(loopback.group(1), Integer.parseInt(loopback.group(2))));
-            return true;
+        Path directory = defaultDirectory.orElse(dataDirectory.path());
+        try {
+            PrivateDirectory.create(directory);
+            if (!Files.isWritable(directory)) {
+                throw new AccessDeniedException(directory.toString());
+            }
         } catch (IOException e) {
-            return false;
+            throw new UncheckedIOException(
+                    "other machines can reach this node, so it must remember its group, but it can't write to "
+                            + directory.toAbsolutePath() + " (" + e
+                            + "): set NodeSettings.data or consort.data to a directory that it can write to",
+                    e);
         }
+        if (!keepsFiles && exposed.isEmpty()) {
+            LOG.info("node={} data={}", nodeName, directory);
+            exposed = Optional.of(new JvmEnvironment(nodeName, directory, true, crashReporter));
+        }
+        return exposed.orElse(this);
     }
 
     @Override
@@ -261,6 +280,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         threadsByRole.values().forEach(threads -> threads.setKeepAliveTime(0, TimeUnit.SECONDS));
         crashReporter.nodeClosed();
         disks.values().forEach(JvmDisk::close);
+        exposed.ifPresent(JvmEnvironment::close);
     }
 
     private static ThreadFactory named(String name) {

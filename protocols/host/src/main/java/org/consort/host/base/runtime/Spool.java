@@ -152,6 +152,13 @@ public final class Spool extends OutputStream {
         }
     }
 
+    /** Frees the disk by moving the content to memory, if the fallback limit allows that. */
+    public void leaveDisk() throws IOException {
+        if (flushed <= fallbackBytes) {
+            moveToMemory();
+        }
+    }
+
     private void moveToMemory() throws IOException {
         List<byte[]> written = new ArrayList<>();
         for (long at = (long) pieces.size() * PIECE_BYTES; at < flushed; at += PIECE_BYTES) {

@@ -13,10 +13,9 @@ import org.consort.spi.MalformedException;
  * @param others the names of the other members, and of former members that the group has continued without although
  *     they may be alive
  * @param addresses the addresses of all these nodes, each with the name of its transport
- * @param leftBehind if the member left cleanly, the address of each other member by its name; otherwise empty
+ * @param reserved a part of the file format that has no meaning
  */
-public record LastView(
-        CrashReport report, List<String> others, List<String> addresses, Map<String, String> leftBehind) {
+public record LastView(CrashReport report, List<String> others, List<String> addresses, Map<String, String> reserved) {
 
     public LastView {
         others = List.copyOf(others);
@@ -27,7 +26,7 @@ public record LastView(
         report.write(out);
         ViewCodec.texts(out, others);
         ViewCodec.texts(out, addresses);
-        return out.putTexts(leftBehind);
+        return out.putTexts(reserved);
     }
 
     /**

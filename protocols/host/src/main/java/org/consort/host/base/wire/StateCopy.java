@@ -61,6 +61,16 @@ public record StateCopy(
         this(kind, isDurable, timeline, epoch, index, List.of(), Optional.empty());
     }
 
+    /** Returns this description of a node without state, with the remark that it has a backup or a rescue file. */
+    public StateCopy withBackup() {
+        return new StateCopy(kind, false, 0, 0, 1);
+    }
+
+    /** See {@link #withBackup}. */
+    public boolean hasBackup() {
+        return !exists() && index != 0;
+    }
+
     public boolean exists() {
         return kind != Kind.NONE && kind != Kind.BOOTSTRAP_NODE;
     }

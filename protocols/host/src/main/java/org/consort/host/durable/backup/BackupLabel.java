@@ -2,6 +2,7 @@ package org.consort.host.durable.backup;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -17,6 +18,12 @@ public record BackupLabel(Instant time, boolean isExport, String omitted) {
     /** Creates the label for a backup of a running group. */
     public BackupLabel(Instant time, String omitted) {
         this(time, false, omitted);
+    }
+
+    /** Creates the label for a state that a node has given up, and that may lack some models. */
+    static BackupLabel lackingModels(Instant time, List<String> models) {
+        return new BackupLabel(
+                time, models.isEmpty() ? "" : "the state, or the latest entries, of the models " + models);
     }
 
     /** Returns true if a group that is restored from the backup would lack a part of the state. */

@@ -3,21 +3,26 @@ package org.consort.host.durable.backup;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.ProtocolStack;
+import org.consort.View;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.kernel.context.End;
+import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.epochs.StackValidator;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.MemberModels;
+import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.spi.Timelines;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Bootstraps a group from the backup file in this node's log directory. Only the state comes from the backup: the new
- * group has its own timeline, and the configured stack and policy. {@link org.consort.host.durable.storage.LogStorage}
- * deletes the file afterwards. Runs on the group's thread.
+ * Bootstraps a group from the backup file in this node's log directory. The new group has the backup's state and
+ * protocol, its own timeline, and the configured transport and policy.
+ * {@link org.consort.host.durable.storage.LogStorage} deletes the file afterwards. Runs on the group's thread.
  */
 public final class BackupRestore {
     private static final Logger LOG = LoggerFactory.getLogger(BackupRestore.class);
@@ -26,8 +31,16 @@ public final class BackupRestore {
     private final GroupState state;
     private final Membership membership;
     private final MemberModels models;
+    private final boolean isProtocolNamed;
 
-    public BackupRestore(MemberContext context, GroupState state, Membership membership, MemberModels models) {
+    /** @param isProtocolNamed whether the operator has configured a protocol */
+    public BackupRestore(
+            MemberContext context,
+            GroupState state,
+            Membership membership,
+            MemberModels models,
+            boolean isProtocolNamed) {
+        this.isProtocolNamed = isProtocolNamed;
         this.context = context;
         this.state = state;
         this.membership = membership;
@@ -37,7 +50,7 @@ public final class BackupRestore {
     /** Ends this member, because joining a running group would ignore the backup. */
     public void refuseToJoin(MemberId sponsor) {
         fail("the group is already running at " + sponsor.name()
-                + ". To use the backup, stop all nodes, move their logs away, and restore it only on the first seed."
+                + ". To use the backup, stop all nodes, move their logs away, and restore it on one node only."
                 + " To join the running group, delete the file");
     }
 
@@ -58,15 +71,9 @@ public final class BackupRestore {
 
     private void restored(SavedState saved) {
 
-        GroupSnapshot.Head old = saved.head();
-        Optional<String> refusal = state.adopt(new GroupSnapshot.Head(
-                old.epoch(),
-                old.lastIndex(),
-                state.namedStack(),
-                old.view(),
-                old.vote(),
-                old.tables(),
-                old.partials()));
+        ProtocolStack stack = stackFor(saved.head().stack());
+        Optional<String> refusal =
+                refusal(stack).or(() -> state.adopt(saved.head().withStack(stack)));
         if (refusal.isPresent()) {
             fail(refusal.get());
             return;
@@ -94,6 +101,30 @@ public final class BackupRestore {
         // Counts the restore as an entry. A group without entries would yield to any other group, and would not count
         // as the last copy of any data.
         state.lineage().applied();
+    }
+
+    /**
+     * Returns the stack of the backup, unless the operator has named another. A node that would create a durable group
+     * does not restore a group in memory either.
+     */
+    private ProtocolStack stackFor(ProtocolStack saved) {
+        ProtocolStack configured = state.namedStack();
+        return isProtocolNamed || state.stack().isDurable() && !isDurable(saved)
+                ? configured
+                : new ProtocolStack(saved.protocol(), configured.transport(), saved.settings());
+    }
+
+    private boolean isDurable(ProtocolStack stack) {
+        return state.stackOf(stack).filter(ResolvedStack::isDurable).isPresent();
+    }
+
+    private Optional<String> refusal(ProtocolStack stack) {
+        HostSettings settings = context.settings();
+        View first = new View(1, 1, 1, settings.policy(), settings.staticMembers(), 1, List.of(context.introduction()));
+        return new StackValidator(context)
+                .refusal(stack, first, state.stack(), false, false)
+                .map(why -> "this node can't run its stack \"" + stack + "\": " + why
+                        + ". To restore it on another stack, set 'protocol'");
     }
 
     private void fail(String why) {

@@ -54,6 +54,7 @@ public final class StateRescue {
     private final String group;
     private final Set<LocalSnapshot> pending = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isListDue = new AtomicBoolean();
+    private volatile boolean isListed;
     private volatile CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
     /**
@@ -85,6 +86,14 @@ public final class StateRescue {
     /** Returns true if this node holds state that it has failed to save. May be called from any thread. */
     public boolean isPending() {
         return !pending.isEmpty();
+    }
+
+    /**
+     * Returns true if this node has a rescue file of the group, or is about to write one, in a directory that outlives
+     * its process. May be called from any thread.
+     */
+    public boolean hasFiles() {
+        return groupContext.environment().keepsFiles() && (!written.isDone() || isPending() || isListed);
     }
 
     /** Removes and returns the copies that could not be saved, and stops retrying them. */
@@ -129,6 +138,7 @@ public final class StateRescue {
                 .map(directory::resolve)
                 .toList();
         groupContext.status().rescueFiles(files);
+        isListed = !files.isEmpty();
         if (!files.isEmpty() && !isListDue.getAndSet(true)) {
             later(RETRY_NANOS, () -> {
                 isListDue.set(false);
@@ -247,7 +257,7 @@ public final class StateRescue {
         try {
             Map<String, Spool> models = copy.spooled();
             List<String> incomplete = copy.incompleteModels(models);
-            Path file = write(copy.head(), models, incomplete);
+            Path file = write(copy, models, incomplete);
             if (pending.remove(copy) && pending.isEmpty()) {
                 groupContext.status().rescueFails(Optional.empty());
                 nonePending.complete(null);
@@ -268,10 +278,10 @@ public final class StateRescue {
     }
 
     /** Writes a rescue file, and returns its path. The file appears atomically, and never replaces another file. */
-    private Path write(GroupSnapshot.Head head, Map<String, Spool> models, List<String> incomplete) throws IOException {
-        BackupLabel label = new BackupLabel(
-                Instant.ofEpochMilli(groupContext.environment().wallClockMillis()),
-                incomplete.isEmpty() ? "" : "the state, or the latest entries, of the models " + incomplete);
+    private Path write(LocalSnapshot copy, Map<String, Spool> models, List<String> incomplete) throws IOException {
+        GroupSnapshot.Head head = copy.head();
+        BackupLabel label = BackupLabel.lackingModels(
+                Instant.ofEpochMilli(groupContext.environment().wallClockMillis()), incomplete);
         String suffix = label.isPartial() ? ".partial" : "";
         Path directory = groupContext.environment().dataDirectory().path();
         String name =
@@ -283,8 +293,7 @@ public final class StateRescue {
         Path temporary = groupContext.environment().dataDirectory().createTempFile();
         try (Disk folder = new JvmDisk(directory)) {
             try (FileChannel channel = FileChannel.open(temporary, StandardOpenOption.WRITE)) {
-                BackupFile.write(
-                        group, label, GroupSnapshot.ofSpools(head, models)::writeTo, Channels.newOutputStream(channel));
+                BackupFile.write(group, label, out -> copy.writeTo(models, out), Channels.newOutputStream(channel));
                 channel.force(true);
             }
             Files.move(temporary, file);

@@ -9,7 +9,9 @@ import org.consort.Group.Condition.Kind;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.runtime.DiskInUseException;
 import org.consort.host.base.wire.FirstLog;
+import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.UnknownFormatException;
+import org.consort.host.durable.backup.StateLoader;
 import org.consort.host.durable.storage.CorruptLogException;
 import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.durable.storage.EpochLogFiles;
@@ -79,12 +81,15 @@ final class LogReader {
             }
             firstLog = LogFiles.readFirstLog(storage.disk());
             context.notes().hasBackup(storage.disk().names().contains(LogFiles.BACKUP));
+            Optional<StateLoader> saved =
+                    retained.hasReadFiles() || !context.environment().keepsFiles()
+                            ? Optional.empty()
+                            : Optional.of(StateLoader.read(context.group()));
             context.execute(() -> {
                 unreadable.set("");
-                if (retained.wasSuspended() && (context.notes().hasBackup() || found.isPresent())) {
-                    // A backup or a log on disk takes precedence over the state that a suspended node has handed over.
-                    retained.abandon();
-                }
+                saved.ifPresent(loader -> loader.passTo(retained));
+                retained.filesRead();
+                preferDisk(found);
                 then.accept(found);
             });
         } catch (DiskInUseException e) {
@@ -103,6 +108,20 @@ final class LogReader {
             } else {
                 context.execute(() -> context.finish(End.FAILED, why + ", then start the node again"));
             }
+        }
+    }
+
+    /** Lets a backup or a log take precedence over the state that a suspended or stopped node has left. */
+    private void preferDisk(Optional<Found> log) {
+        StateCopy own = retained.describe();
+        if (retained.saved().isPresent()
+                && log.map(Found::last)
+                        .filter(last -> last.view().timeline() == own.timeline() && last.epoch() >= own.epoch())
+                        .isPresent()) {
+            // The node has stopped while it wrote its first snapshot, and has finished both files.
+            retained.discard();
+        } else if (retained.wasSuspended() && (context.notes().hasBackup() || log.isPresent())) {
+            retained.abandon();
         }
     }
 

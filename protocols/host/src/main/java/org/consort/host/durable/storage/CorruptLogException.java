@@ -11,7 +11,7 @@ public final class CorruptLogException extends IOException {
     private static final long serialVersionUID = 1L;
 
     /** Creates an exception with a message that already describes the problem and what to do about it. */
-    CorruptLogException(String message) {
+    public CorruptLogException(String message) {
         super(message);
     }
 

@@ -56,7 +56,12 @@ public final class GroupSnapshot {
             View view,
             byte[] vote,
             byte[] tables,
-            List<Partial> partials) {}
+            List<Partial> partials) {
+        /** Returns the head of the same state on another stack. */
+        public Head withStack(ProtocolStack other) {
+            return new Head(epoch, lastIndex, other, view, vote, tables, partials);
+        }
+    }
 
     /** The live state from which snapshots are taken. Used on the group's thread. */
     public interface Source {

@@ -32,7 +32,8 @@ class MemberEndTest {
             End cause, Fate trusted, Fate distrusted, Fate handedOver) {
         assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.NONE));
         assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.SUSPEND));
-        assertEquals(List.of(Fate.DROP, Fate.DROP, Fate.DROP, Fate.DROP), fates(cause, Request.LEAVE));
+        assertEquals(List.of(trusted, trusted, distrusted, handedOver), fates(cause, Request.STOP));
+        assertEquals(List.of(Fate.DROP, Fate.DROP, Fate.DROP, Fate.DROP), fates(cause, Request.DROP));
     }
 
     private static List<Fate> fates(End cause, Request request) {

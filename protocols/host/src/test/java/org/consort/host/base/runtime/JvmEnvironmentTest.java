@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -37,20 +35,6 @@ class JvmEnvironmentTest {
         try (JvmEnvironment jvm = new JvmEnvironment("a", Path.of("target"), false)) {
             assertTrue(jvm.addressesOf("localhost", "7800").contains("127.0.0.1:7800"));
             assertThrows(IOException.class, () -> jvm.addressesOf("no-such-host.invalid", "7800"));
-        }
-    }
-
-    @Test
-    void address_is_reported_as_vacant_only_if_it_is_a_loopback_port_without_a_listener(@TempDir Path data)
-            throws IOException {
-        try (JvmEnvironment environment = new JvmEnvironment("a", data, false)) {
-            int port;
-            try (ServerSocket member = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-                port = member.getLocalPort();
-                assertEquals(false, environment.isVacant("127.0.0.1:" + port));
-            }
-            assertTrue(environment.isVacant("127.0.0.1:" + port));
-            assertEquals(false, environment.isVacant("192.0.2.1:" + port));
         }
     }
 }
