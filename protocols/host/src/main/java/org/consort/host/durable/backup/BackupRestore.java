@@ -104,12 +104,13 @@ public final class BackupRestore {
     }
 
     /**
-     * Returns the stack of the backup, unless the operator has named another. A node that would create a durable group
-     * does not restore a group in memory either.
+     * Returns the stack of the backup, unless the operator has named another, or a policy that not every protocol has.
+     * A node that would create a durable group does not restore a group in memory either.
      */
     private ProtocolStack stackFor(ProtocolStack saved) {
         ProtocolStack configured = state.namedStack();
-        return isProtocolNamed || state.stack().isDurable() && !isDurable(saved)
+        boolean isNamed = isProtocolNamed || context.settings().policy() == View.Policy.LAST_SURVIVOR;
+        return isNamed || state.stack().isDurable() && !isDurable(saved)
                 ? configured
                 : new ProtocolStack(saved.protocol(), configured.transport(), saved.settings());
     }
