@@ -72,7 +72,7 @@ class ExposedNodeTest {
     }
 
     @Test
-    void first_seed_bootstraps_a_durable_group_only_when_most_seeds_have_answered() throws IOException {
+    void first_seed_bootstraps_a_durable_group_only_when_most_seeds_have_answered() throws Exception {
         List<Integer> ports = List.of(TestHome.freePort(), TestHome.freePort(), TestHome.freePort());
         GroupSettings durable = GROUP.with("quorum.storage", "durable")
                 .seeds(ports.stream().map(port -> "127.0.0.1:" + port).toArray(String[]::new));
