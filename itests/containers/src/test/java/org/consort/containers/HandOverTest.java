@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.consort.processes.Await;
 import org.consort.processes.Program;
@@ -28,10 +27,9 @@ class HandOverTest {
         TestHome home = TestHome.make(folder, "a").get(0);
         home.configure("org.consort.scheduler-test", "group = test", "slots = 1", "unprotected = true");
         home.addToGroup("protocol = quorum", "quorum.storage = durable");
+        Path framework = home.folder().resolve("etc/container.properties");
         Files.writeString(
-                home.folder().resolve("etc/container.properties"),
-                "\nconsort.handover.timeout.ms=10000\n",
-                StandardOpenOption.APPEND);
+                framework, TestHome.withLines(Files.readString(framework), "consort.handover.timeout.ms=10s"));
         Path up = folder.resolve("up");
         String line = "[ -e restart ] && exec cat restart; trap 'echo saved >restart' TERM; ls " + home.folder()
                 + " >seen; mv seen " + up + "; while :; do sleep 1; done";

@@ -9,8 +9,8 @@ import java.util.Objects;
 import org.consort.Group;
 import org.consort.internal.ClientConnection;
 import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
-import org.consort.spi.Settings;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -52,10 +52,7 @@ public final class EtcdComponent {
             @Reference(cardinality = ReferenceCardinality.AT_LEAST_ONE, policyOption = ReferencePolicyOption.GREEDY)
                     List<OpenGroup> open)
             throws IOException, InvalidSyntaxException {
-        Map<String, String> values = new HashMap<>();
-        configuration.forEach(
-                (name, value) -> values.put(name, String.valueOf(value).trim()));
-        values.keySet().removeIf(Settings::isContainerKey);
+        Map<String, String> values = new HashMap<>(ConfigurationVersion.checkedSettings(context, configuration));
         String name = Objects.requireNonNullElse(values.remove("group"), "main");
         EtcdSettings settings =
                 EtcdSettings.of(values, Path.of(Objects.toString(context.getProperty("consort.home"), "")));

@@ -276,7 +276,7 @@ public final class EtcdServer implements AutoCloseable {
         }
         ProtocolStack stack = group.stack();
         return stack.protocol().equals("quorum")
-                        && "durable".equals(stack.settings().get("storage"))
+                        && "durable".equalsIgnoreCase(stack.settings().get("storage"))
                 ? ""
                 : "with the stack '" + stack
                         + "', all keys are lost if all nodes stop. Set 'protocol = quorum' and 'quorum.storage = durable'";

@@ -12,9 +12,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.Properties;
+import java.util.Map;
 import java.util.Queue;
-import org.consort.launcher.client.EtcFolder;
+import org.consort.internal.osgi.ConfigurationText;
 import org.consort.launcher.client.TextFile;
 
 /**
@@ -81,14 +81,11 @@ final class StartupServer implements Closeable {
     }
 
     private InetSocketAddress address() throws IOException {
-        Properties settings = TextFile.properties(configuration);
+        Map<String, String> settings =
+                new ConfigurationText(TextFile.read(configuration), System::getProperty).values();
+        settings.values().removeIf(String::isEmpty);
         return new InetSocketAddress(
-                value(settings, "host", "127.0.0.1"), Integer.parseInt(value(settings, "port", "7880")));
-    }
-
-    private static String value(Properties settings, String name, String whenAbsent) {
-        String value = EtcFolder.resolved(settings.getProperty(name, ""));
-        return value.isEmpty() ? whenAbsent : value;
+                settings.getOrDefault("host", "127.0.0.1"), Integer.parseInt(settings.getOrDefault("port", "7880")));
     }
 
     private void serve(SelectionKey key) {

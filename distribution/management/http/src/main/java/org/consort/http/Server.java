@@ -10,6 +10,7 @@ import java.util.function.LongSupplier;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.commands.NodeServices;
 import org.consort.internal.TokenFile;
+import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -60,7 +61,7 @@ public final class Server {
             @Reference ConfigurationAdmin configurations,
             @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
             Map<String, Object> configuration) {
-        this.settings = HttpSettings.of(configuration);
+        this.settings = HttpSettings.of(Map.copyOf(ConfigurationVersion.checkedSettings(bundles, configuration)));
         this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.filter = new AccessFilter(

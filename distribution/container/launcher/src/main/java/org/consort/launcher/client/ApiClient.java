@@ -10,9 +10,9 @@ import java.net.URLConnection;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.Optional;
 import org.consort.commands.Endpoint;
+import org.consort.internal.TokenFile;
 
 /**
  * A blocking client for the HTTP API of one node. It does not use {@code java.net.http}, which would add a second to
@@ -55,21 +55,11 @@ public final class ApiClient implements Endpoint {
         if (!Files.isReadable(file)) {
             throw new IOException("cannot read the token in " + file + ": ask the file's owner, or use --token FILE");
         }
-        Optional<String> first = TextFile.read(file)
-                .lines()
-                .map(String::trim)
-                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-                .sorted(Comparator.comparingInt(ApiClient::missingRights))
-                .map(line -> line.substring(line.indexOf('=') + 1).trim())
-                .findFirst();
-        if (first.isEmpty()) {
-            throw new IOException("no NAME = TOKEN line in " + file);
+        try {
+            return Optional.of(TokenFile.strongest(TextFile.read(file)));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the token file " + file + " " + e.getMessage(), e);
         }
-        return first;
-    }
-
-    private static int missingRights(String line) {
-        return line.matches("[^=]*:\\s*read\\s*=.*") ? 2 : line.matches("[^=]*:\\s*write\\s*=.*") ? 1 : 0;
     }
 
     /** The root URL, for a browser. */

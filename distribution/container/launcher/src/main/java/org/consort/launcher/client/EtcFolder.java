@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.internal.osgi.ConfigurationText;
@@ -24,7 +23,6 @@ public record EtcFolder(Path home) {
 
     private static final String SUFFIX = ".cfg";
     private static final String FRAMEWORK = "container.properties";
-    private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:([^}]*)}");
 
     /** Whether this home has an {@code etc} folder. */
     public boolean exists() {
@@ -74,13 +72,6 @@ public record EtcFolder(Path home) {
         }
         return new ConfigurationText(
                 TextFile.read(file), name -> variables.getOrDefault(name, System.getProperty(name)));
-    }
-
-    /** Returns a value with its references to environment variables replaced, as the container does. */
-    public static String resolved(String value) {
-        return VARIABLE.matcher(value)
-                .replaceAll(variable -> Matcher.quoteReplacement(System.getenv().getOrDefault(variable.group(1), "")))
-                .trim();
     }
 
     /** Returns the sorted configuration PIDs (persistent identities) that begin with this prefix. */

@@ -145,7 +145,7 @@ final class NetworkChecks {
                 && alone
                 && !first
                 && !node.hasLog(group)
-                && !"always".equals(group.settings().get("bootstrap"))) {
+                && !"always".equalsIgnoreCase(group.settings().get("bootstrap"))) {
             found.add(new Finding(
                     "no other node of group '" + group.name()
                             + "' is running, and this node would wait for one: only the node at the first seed, "

@@ -99,6 +99,7 @@ public final class SchedulerComponent
         invalid = Optional.empty();
         String named = settings.text("group", "");
         try {
+            ConfigurationVersion.checkedSettings(context, configuration);
             settings.allow(Capacity.KEYS);
             capacity = Capacity.of(settings);
             if (named.equals(group) && groups.filter(open -> open.size() > 0).isPresent()) {
