@@ -1,5 +1,6 @@
 module org.consort.api {
     requires static org.jspecify;
+    requires static org.slf4j;
 
     exports org.consort;
     exports org.consort.collectives;
@@ -20,6 +21,7 @@ module org.consort.api {
     // Only for Consort's own modules. The Spring Boot starter is an automatic module.
     exports org.consort.internal to
             consort.spring.boot.starter,
+            org.consort.aeron,
             org.consort.control,
             org.consort.database,
             org.consort.equilibrium,
@@ -27,10 +29,12 @@ module org.consort.api {
             org.consort.feature,
             org.consort.host,
             org.consort.junit,
+            org.consort.links,
             org.consort.memory,
             org.consort.models,
             org.consort.objects,
             org.consort.scheduler,
+            org.consort.services,
             org.consort.tcp,
             org.consort.testkit;
     exports org.consort.internal.osgi to

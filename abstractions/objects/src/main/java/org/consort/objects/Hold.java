@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.Registration;
 import org.consort.database.LockHandle;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A lock or permit that this member holds. A hold ends exactly once, by being either released or lost. In both cases, a
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Hold {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Hold.class);
+    private static final Logger LOG = PlainTextLogger.of(Hold.class);
     private static final String RELEASED = "someone else has released it, or its member was excluded";
     private static final String LEAVING = "this node is leaving the group";
 

@@ -24,9 +24,9 @@ import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.internal.ClientScope;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Elects one leader among the candidates in a group, and runs its task.
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderElection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
+    private static final Logger LOG = PlainTextLogger.of(LeaderElection.class);
     private static final Codec<Long> TOKEN = Codec.of(Long.class);
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A thread pool for the application's listeners, which may block. It stays within its usual number of threads as long
@@ -36,7 +36,7 @@ final class ListenerPool {
     /** Completes the futures of asynchronous writes, and so runs their stages. */
     static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ListenerPool.class);
+    private static final Logger LOG = PlainTextLogger.of(ListenerPool.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final int usualThreads;

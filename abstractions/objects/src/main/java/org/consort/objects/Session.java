@@ -29,9 +29,9 @@ import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.ExtendedDatabase;
 import org.consort.database.LockHandle;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state that all distributed objects of one group share on this node. It sends blocking requests, and maintains a
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Session {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Session.class);
+    private static final Logger LOG = PlainTextLogger.of(Session.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int TICKS_PER_LEASE = 15;

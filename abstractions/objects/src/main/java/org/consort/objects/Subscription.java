@@ -13,8 +13,8 @@ import org.consort.database.KeyRange;
 import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the events of a watch to a listener that may block. If the listener falls behind, further events are dropped.
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Subscription implements Registration {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Subscription.class);
+    private static final Logger LOG = PlainTextLogger.of(Subscription.class);
     private static final long QUEUE_LIMIT_BYTES = 4 << 20;
     private static final int EVENT_BYTES = 128;
 

@@ -18,9 +18,9 @@ import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ValueFuture;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A first-in, first-out queue whose items stay until a worker acknowledges them.
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WorkQueue<T> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(WorkQueue.class);
+    private static final Logger LOG = PlainTextLogger.of(WorkQueue.class);
     private static final long FIRST_DELAY_MILLIS = 100;
     private static final long MAX_DELAY_MILLIS = 60_000;
 

@@ -23,6 +23,20 @@ class LogCodesTest {
     private static final Pattern LISTED =
             Pattern.compile("(?m)^\\| `(CONSORT-[A-Z]\\d{3})` \\| [^|]{5,} \\| [^|]{5,} \\| [^|]{5,} \\|$");
 
+    /** The launcher is exempt, because the API is not on a container's class path. */
+    @Test
+    void modules_log_only_through_the_logger_that_escapes_control_characters() {
+        List<String> direct = Repository.modules(module -> !module.path()
+                        .matches("api|(docs|itests)/.*|distribution/(demo|examples/.*|container/launcher)"))
+                .stream()
+                .flatMap(module -> module.mainSources().stream())
+                .filter(file -> Repository.text(file).contains("LoggerFactory.getLogger"))
+                .map(Repository::name)
+                .toList();
+
+        assertEquals(List.of(), direct, "use PlainTextLogger.of");
+    }
+
     @Test
     void each_warning_has_a_code_with_its_cause_and_remedy() {
         Set<String> said = new TreeSet<>();

@@ -46,11 +46,11 @@ import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.HostModules;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.host.kernel.modules.StaticModuleRegistry;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The host's implementation of {@code Node}, and the entry point of the host. It checks the settings of each group that
@@ -60,7 +60,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ConsortNode implements Node {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConsortNode.class);
+    private static final Logger LOG = PlainTextLogger.of(ConsortNode.class);
     private static final long CLOSE_NANOS = 5_000_000_000L;
     /** How long a closing node waits for its state to be saved, for example to rescue files. */
     public static final long SAVE_NANOS = TimeUnit.MINUTES.toNanos(5);

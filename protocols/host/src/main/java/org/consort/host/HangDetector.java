@@ -10,9 +10,9 @@ import org.consort.Group.Condition;
 import org.consort.Group.State;
 import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.host.kernel.modules.ProtocolGuard;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The watchdog of one member. It samples the group's thread once a second and reports a protocol that blocks the
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HangDetector {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HangDetector.class);
+    private static final Logger LOG = PlainTextLogger.of(HangDetector.class);
 
     static final long INTERVAL_NANOS = 1_000_000_000L;
 

@@ -62,6 +62,7 @@ import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.consort.spi.Settings;
 import org.consort.spi.ValueFuture;
@@ -70,7 +71,6 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The implementation of the {@link Group} that applications hold. It creates a {@code LocalMember} for each incarnation
@@ -80,7 +80,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owner, GroupMessenger.Owner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
+    private static final Logger LOG = PlainTextLogger.of(HostedGroup.class);
 
     private static final long RETRY_NANOS = 100_000_000L;
 

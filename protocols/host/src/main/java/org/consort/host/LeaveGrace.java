@@ -12,8 +12,8 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.host.base.runtime.Environment;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The first phase of a graceful leave: it notifies the application, and waits for a limited time until the application
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaveGrace {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeaveGrace.class);
+    private static final Logger LOG = PlainTextLogger.of(LeaveGrace.class);
 
     private final String refusal;
     private final Runnable onTimeout;

@@ -10,9 +10,9 @@ import org.consort.Registration;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.model.StateMachine;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The second phase of a graceful leave, after {@link LeaveGrace}: it lets the models
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ModelDeparture {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ModelDeparture.class);
+    private static final Logger LOG = PlainTextLogger.of(ModelDeparture.class);
 
     private final AtomicBoolean hasBegun = new AtomicBoolean();
     private final CompletableFuture<Void> over = new CompletableFuture<>();

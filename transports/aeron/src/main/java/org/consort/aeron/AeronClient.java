@@ -10,12 +10,12 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentInvoker;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.Endpoint;
 import org.consort.links.NetworkErrors;
 import org.consort.links.RateLimitedLog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connection of one event loop to the Aeron media driver. The event loop runs the client's duty cycle. If the
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AeronClient {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AeronClient.class);
+    private static final Logger LOG = PlainTextLogger.of(AeronClient.class);
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
     /**
      * The ID of a stream on which nothing is ever sent. Its subscription keeps the UDP port open while links are opened

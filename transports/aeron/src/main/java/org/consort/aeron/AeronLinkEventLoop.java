@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.NetworkErrors;
 import org.consort.links.nio.SelectorEventLoop;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The event loop of the Aeron transport, whose thread is the group's thread of one or more groups. Each iteration runs
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AeronLinkEventLoop extends SelectorEventLoop {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AeronLinkEventLoop.class);
+    private static final Logger LOG = PlainTextLogger.of(AeronLinkEventLoop.class);
 
     /**
      * The maximum number of consecutive duty cycles of the driver before other work is done. In each duty cycle, the

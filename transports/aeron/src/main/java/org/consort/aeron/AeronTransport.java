@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.ServerSocketChannel;
 import org.consort.Statistics;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.Endpoint;
 import org.consort.links.nio.SocketTransport;
 import org.consort.links.transport.ChannelContext;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The Aeron transport of this node: one port, one media driver, a few event loops, and the groups that are distributed
@@ -20,7 +20,7 @@ final class AeronTransport extends SocketTransport<AeronChannel, AeronLinkEventL
 
     static final String TYPE = "aeron";
 
-    private static final Logger LOG = LoggerFactory.getLogger(AeronTransport.class);
+    private static final Logger LOG = PlainTextLogger.of(AeronTransport.class);
 
     private final TransportContext context;
     private final String bound;

@@ -8,15 +8,15 @@ import java.net.StandardSocketOptions;
 import java.nio.channels.DatagramChannel;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.BackoffIdleStrategy;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.NetworkErrors;
 import org.consort.links.RateLimitedLog;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Configures embedded media drivers. */
 final class DriverContexts {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DriverContexts.class);
+    private static final Logger LOG = PlainTextLogger.of(DriverContexts.class);
 
     private static final int SOCKET_BYTES = 4 << 20;
     private static final int COUNTER_BYTES = 1 << 20;

@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.status.CountersReader;
 import org.consort.Statistics;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the Aeron media driver of a transport. Unless the driver is external, the event loops take turns running its
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EmbeddedDriver implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EmbeddedDriver.class);
+    private static final Logger LOG = PlainTextLogger.of(EmbeddedDriver.class);
     /** The disk space that a driver takes before there is any link. */
     private static final long DRIVER_BYTES = 16L << 20;
     /**

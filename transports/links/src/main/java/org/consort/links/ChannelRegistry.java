@@ -15,10 +15,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.consort.spi.transport.ChannelRequest;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The open channels of one transport, by group name. Incoming connections look up their group here, and a closing
@@ -28,7 +28,7 @@ public final class ChannelRegistry<C extends GroupChannel> {
 
     private static final int FRAME_LIMIT_BYTES = 64 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ChannelRegistry.class);
+    private static final Logger LOG = PlainTextLogger.of(ChannelRegistry.class);
     /** The margin that is added to the timeout for goodbye messages, to allow time for closing the sockets. */
     private static final long MARGIN_MILLIS = 2000;
 

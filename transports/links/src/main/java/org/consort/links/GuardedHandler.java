@@ -1,13 +1,13 @@
 package org.consort.links;
 
 import org.consort.MemberId;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A wrapper that protects the channel from the group's handler. Once the channel is closed, the handler is not called
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GuardedHandler implements ChannelHandler {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GuardedHandler.class);
+    private static final Logger LOG = PlainTextLogger.of(GuardedHandler.class);
 
     private final String group;
     private final ChannelHandler handler;

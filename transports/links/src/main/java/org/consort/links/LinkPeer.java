@@ -5,11 +5,11 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A channel's state for one incarnation of another member: the outgoing link, the incoming link, and any evidence that
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class LinkPeer implements Reconnector.Owner {
 
     private static final int MAX_REASONS = 4;
-    private static final Logger LOG = LoggerFactory.getLogger(LinkPeer.class);
+    private static final Logger LOG = PlainTextLogger.of(LinkPeer.class);
 
     private final MemberId id;
     private final Shared shared;

@@ -3,6 +3,7 @@ package org.consort.links;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.spi.Settings;
+import org.consort.spi.transport.SocketErrors;
 
 /**
  * The settings that all transports have in common, validated. See docs/reference/transports.md.
@@ -111,7 +112,7 @@ public record LinkSettings(
     /** Returns an error message that explains why the port could not be bound, and what to do. */
     public String cannotListen(Throwable cause) {
         String reason = NetworkErrors.describe(cause);
-        String remedy = reason.contains("in use")
+        String remedy = SocketErrors.isAddressInUse(cause)
                 ? "the port is in use by another process: stop it, or choose another port with the setting 'port' of "
                         + "transport " + transport + " (0 for any free one)"
                 : "set 'bind' of transport " + transport + " to a host name or IP address of this machine";

@@ -1,15 +1,15 @@
 package org.consort.links;
 
 import java.util.List;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Waits for the threads of a transport's event loops. */
 public final class LoopThreads {
     /** How long a thread may take to end. */
     public static final long END_MILLIS = 5000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(LoopThreads.class);
+    private static final Logger LOG = PlainTextLogger.of(LoopThreads.class);
 
     private LoopThreads() {}
 

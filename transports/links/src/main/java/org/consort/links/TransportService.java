@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.OpenGroup;
@@ -22,7 +23,6 @@ import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the transport of one OSGi configuration. It keeps the transport open, and registered as a service whose
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransportService implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TransportService.class);
+    private static final Logger LOG = PlainTextLogger.of(TransportService.class);
 
     /** The setting for the name by which groups refer to the transport. The default is its type. */
     private static final String NAME = "name";

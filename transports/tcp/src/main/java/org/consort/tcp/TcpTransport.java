@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consort.Statistics;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.LoopThreads;
 import org.consort.links.TransportCounters;
 import org.consort.links.transport.ChannelContext;
@@ -21,14 +22,13 @@ import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The TCP transport of this node: one port, a few event loops, and the groups that are distributed over them. */
 final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
 
     static final String TYPE = "tcp";
 
-    private static final Logger LOG = LoggerFactory.getLogger(TcpTransport.class);
+    private static final Logger LOG = PlainTextLogger.of(TcpTransport.class);
     private static final int RENEWAL_SECONDS = 10;
 
     private final TcpSettings settings;

@@ -16,9 +16,9 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consort.MemberId;
 import org.consort.Statistics;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * TLS 1.3 for one transport. Both ends of each connection present a certificate, which has to name the member at that
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Tls {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Tls.class);
+    private static final Logger LOG = PlainTextLogger.of(Tls.class);
     private static final String VERSION = "TLSv1.3";
 
     private final TlsFiles files;

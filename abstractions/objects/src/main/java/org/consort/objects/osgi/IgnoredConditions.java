@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.util.tracker.BundleTracker;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports components that are meant to run on one node but would run on every node. This happens if the component
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class IgnoredConditions implements ComponentStatus {
 
-    private static final Logger LOG = LoggerFactory.getLogger(IgnoredConditions.class);
+    private static final Logger LOG = PlainTextLogger.of(IgnoredConditions.class);
     private static final Pattern PROPERTY =
             Pattern.compile("osgi\\.ds\\.satisfying\\.condition\\.target[^<]*=consort/");
     private static final Pattern RECENT = Pattern.compile("/xmlns/scr/v(?!1\\.[0-4]\\.)");

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Registration;
+import org.consort.internal.PlainTextLogger;
 import org.consort.service.Services;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -20,7 +21,6 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The distribution provider of the Remote Services specification: replicates OSGi services whose properties ask for it,
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
         })
 public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Whiteboard.class);
+    private static final Logger LOG = PlainTextLogger.of(Whiteboard.class);
     private static final String FILTER = "(&(" + ExportedService.INTERFACES + "=*)(|(" + ExportedService.CONFIGS
             + "=consort.*)(!(" + ExportedService.CONFIGS + "=*))))";
 

@@ -12,11 +12,11 @@ import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Switches a container's group to a stack that is as durable as etcd, unless a stack has been chosen for the group
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DefaultStack {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DefaultStack.class);
+    private static final Logger LOG = PlainTextLogger.of(DefaultStack.class);
     private static final ProtocolStack DURABLE = ProtocolStack.of("quorum").with("storage", "durable");
     private static final int ATTEMPTS = 10;
     private static final Executor DELAYED_EXECUTOR = CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS);

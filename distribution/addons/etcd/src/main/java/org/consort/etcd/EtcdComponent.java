@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.consort.Group;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
@@ -23,7 +24,6 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. The server is restarted when the
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 @Designate(ocd = EtcdConfiguration.class)
 public final class EtcdComponent {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdComponent.class);
+    private static final Logger LOG = PlainTextLogger.of(EtcdComponent.class);
 
     private final EtcdServer server;
     private final GrpcLog grpcLog;

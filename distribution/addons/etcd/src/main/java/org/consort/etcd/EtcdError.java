@@ -9,8 +9,8 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.RejectedException;
 import org.consort.database.DatabaseError;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * etcd's errors. Clients recognize them by their exact code and text.
@@ -55,7 +55,7 @@ enum EtcdError {
     TIMEOUT(Status.UNAVAILABLE, "request timed out"),
     CONNECTION_LOST(Status.UNAVAILABLE, "request timed out, possibly due to connection lost");
 
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdError.class);
+    private static final Logger LOG = PlainTextLogger.of(EtcdError.class);
 
     private final Status.Code code;
     private final String text;

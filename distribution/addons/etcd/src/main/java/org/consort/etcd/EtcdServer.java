@@ -20,8 +20,8 @@ import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves one table of a group's database to clients of etcd's v3 API. Start one at each member that clients should
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EtcdServer implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
+    private static final Logger LOG = PlainTextLogger.of(EtcdServer.class);
 
     /**
      * The maximum size of a gRPC message. As in etcd, it exceeds the request limit, so that a slightly oversized

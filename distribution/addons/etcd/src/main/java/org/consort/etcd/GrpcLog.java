@@ -7,6 +7,7 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
+import org.consort.PlainText;
 
 /**
  * Forwards at most one message per minute from gRPC's log. gRPC logs a stack trace for each oversized or malformed
@@ -42,7 +43,7 @@ final class GrpcLog extends Handler {
         if (now - due >= 0 && dueNanos.compareAndSet(due, now + PAUSE_NANOS)) {
             String text = new SimpleFormatter().formatMessage(record)
                     + (record.getThrown() == null ? "" : ": " + record.getThrown());
-            target.accept(text.replaceAll("\\p{Cntrl}", " "));
+            target.accept(PlainText.line(text));
         }
     }
 

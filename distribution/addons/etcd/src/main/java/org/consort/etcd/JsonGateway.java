@@ -28,9 +28,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the routes as JSON on one HTTP/1.1 connection, in the format of etcd's gateway. It also serves the version,
@@ -45,7 +45,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
     static final int IDLE_SECONDS = 300;
 
     private static final Pattern PATH = Pattern.compile("/v3(?:beta|alpha)?/(.+)");
-    private static final Logger LOG = LoggerFactory.getLogger(JsonGateway.class);
+    private static final Logger LOG = PlainTextLogger.of(JsonGateway.class);
 
     private final Routes routes;
     private final Store store;

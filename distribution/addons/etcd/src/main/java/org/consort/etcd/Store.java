@@ -32,8 +32,8 @@ import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.etcd.proto.EmptyResponse;
 import org.consort.etcd.proto.ResponseHeader;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads and writes the table on behalf of clients. It checks a client's permissions at the revision that the client
@@ -74,7 +74,7 @@ final class Store {
         this.table = settings.table();
         this.authKey = Key.of(table);
         this.tokenFile = settings.credentials()
-                .map(file -> TokenFile.read(file, EtcdSettings.PID, LoggerFactory.getLogger(Store.class)::error));
+                .map(file -> TokenFile.read(file, EtcdSettings.PID, PlainTextLogger.of(Store.class)::error));
         this.memberId = memberId(group.self().name());
         this.cached = new Users(authKey, Optional.empty(), tokenFile);
     }

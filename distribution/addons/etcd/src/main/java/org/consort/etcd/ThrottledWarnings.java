@@ -1,13 +1,13 @@
 package org.consort.etcd;
 
 import java.util.concurrent.TimeUnit;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Logs at most one warning per minute, so that clients cannot flood the log. Runs on the event loop. */
 final class ThrottledWarnings {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ThrottledWarnings.class);
+    private static final Logger LOG = PlainTextLogger.of(ThrottledWarnings.class);
     private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private long nextNanos = System.nanoTime();

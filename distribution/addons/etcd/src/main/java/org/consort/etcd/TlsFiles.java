@@ -25,9 +25,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.PrivateFile;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads and reloads the server's certificate, private key and certificate authorities. It detects changes by comparing
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TlsFiles {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TlsFiles.class);
+    private static final Logger LOG = PlainTextLogger.of(TlsFiles.class);
 
     /** The signature algorithm for each supported type of key. */
     private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");

@@ -9,9 +9,9 @@ import org.consort.MemberId;
 import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records a group's infrequent events with Java Flight Recorder. Its listener does not subscribe to messages, so it
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class EventRecorder {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
+    private static final Logger LOG = PlainTextLogger.of(EventRecorder.class);
 
     private EventRecorder() {}
 

@@ -25,9 +25,9 @@ import org.consort.database.LockHandle;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
 import org.consort.host.base.runtime.Environment;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The resources to release when a {@link GroupClient} ends. A resource that is added after the end is released
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ClientHolds {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ClientHolds.class);
+    private static final Logger LOG = PlainTextLogger.of(ClientHolds.class);
     private static final long RETRY_NANOS = 100_000_000L;
 
     private final Group group;

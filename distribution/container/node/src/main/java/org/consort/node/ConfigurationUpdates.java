@@ -7,6 +7,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
@@ -17,7 +18,6 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationEvent;
 import org.osgi.service.cm.SynchronousConfigurationListener;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the updates of one configuration to a consumer. Config Admin delivers the updates of all components on one
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConfigurationUpdates implements SynchronousConfigurationListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConfigurationUpdates.class);
+    private static final Logger LOG = PlainTextLogger.of(ConfigurationUpdates.class);
     private static final Executor WHEN_OVERDUE = CompletableFuture.delayedExecutor(
             2, TimeUnit.SECONDS, task -> Daemons.start(task, "consort-overdue-configuration"));
 

@@ -21,6 +21,7 @@ import org.consort.SecurityStatus;
 import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.host.RejoinPermit;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.PostponedException;
 import org.consort.spi.Blocking;
@@ -29,7 +30,6 @@ import org.consort.spi.model.ModelFactory;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One group of this container. It joins the group as soon as the modules that it needs are installed, and registers the
@@ -42,7 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredGroup.class);
+    private static final Logger LOG = PlainTextLogger.of(ConfiguredGroup.class);
     private static final long REPLACE_SECONDS = 8;
     private static final long ORPHAN_SECONDS = 10;
 

@@ -24,11 +24,11 @@ import org.consort.host.ConsortNode;
 import org.consort.host.LeaveGrace;
 import org.consort.host.base.runtime.Listeners;
 import org.consort.internal.ClientScope;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ValueFuture;
 import org.consort.spi.model.Cancellable;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A group as one part of an application, such as a bundle, uses it. It tracks the registrations and resources of that
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupClient {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupClient.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupClient.class);
 
     private final Group hosted;
     private final ConsortNode.GroupRuntime runtime;

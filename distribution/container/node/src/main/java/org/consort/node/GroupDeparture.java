@@ -7,16 +7,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The ways in which a container leaves a group. Each waits until the node has left, for a limited time. */
 final class GroupDeparture {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupDeparture.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupDeparture.class);
 
     private GroupDeparture() {}
 

@@ -17,6 +17,7 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.base.runtime.JvmEnvironment;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.StaleWiring;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -37,13 +38,12 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The container's node. It starts when {@link NodeConfiguration} has accepted its settings. */
 @Component(service = NodeComponent.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeComponent {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeComponent.class);
+    private static final Logger LOG = PlainTextLogger.of(NodeComponent.class);
     private static final String SUSPENDED = "consort.suspended.groups";
 
     /** How long the components that use the {@link Node} may take to deactivate. */

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.consort.NodeSettings;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +21,6 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks each version of the configuration {@code org.consort.node}. A change restarts the node. The change is refused
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
         attribute = "objectClass:List<String>=\"org.consort.node.NodeConfiguration$Accepted\"")
 public final class NodeConfiguration {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeConfiguration.class);
+    private static final Logger LOG = PlainTextLogger.of(NodeConfiguration.class);
 
     /**
      * The configuration in effect. This service outlives the component, so that a deleted file does not stop the node.

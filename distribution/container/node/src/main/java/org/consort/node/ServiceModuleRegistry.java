@@ -11,6 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.host.kernel.modules.ModuleRegistry;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
@@ -18,7 +19,6 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.Version;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The modules that the container currently has as services. Of several modules with the same name, it prefers the
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServiceModuleRegistry implements ModuleRegistry {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ServiceModuleRegistry.class);
+    private static final Logger LOG = PlainTextLogger.of(ServiceModuleRegistry.class);
     private static final Pattern FEATURE_LOCATION = Pattern.compile("feature:([^/]*)/.*");
 
     interface Watcher {

@@ -10,12 +10,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Registers, updates and unregisters the OSGi services that applications use, on its own threads. The framework calls
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ServicePublisher {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ServicePublisher.class);
+    private static final Logger LOG = PlainTextLogger.of(ServicePublisher.class);
     private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** The time after which a change is reported as blocked. The callbacks of a group have the same threshold. */

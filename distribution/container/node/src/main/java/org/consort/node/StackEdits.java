@@ -11,10 +11,10 @@ import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.PostponedException;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proposes this member's configuration edits of the stack to its group, one at a time, and maintains the
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StackEdits {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StackEdits.class);
+    private static final Logger LOG = PlainTextLogger.of(StackEdits.class);
 
     /**
      * The number of times that a refused stack is proposed. A rollout edits all members at about the same time, so the

@@ -8,13 +8,13 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.host.ConsortNode;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
 import org.osgi.framework.SynchronousBundleListener;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Prevents an application from blocking the container's stop. The framework stops one bundle after the other, so a
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StopWatchdog implements SynchronousBundleListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StopWatchdog.class);
+    private static final Logger LOG = PlainTextLogger.of(StopWatchdog.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /**

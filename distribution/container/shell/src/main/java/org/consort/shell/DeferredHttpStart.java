@@ -8,6 +8,7 @@ import org.consort.Group;
 import org.consort.View;
 import org.consort.commands.NodeServices;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -17,7 +18,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Starts the HTTP server and its services when this container's groups have formed, if {@code org.consort.http} is
@@ -33,7 +33,7 @@ public final class DeferredHttpStart {
 
     static final String PID = "org.consort.http";
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeferredHttpStart.class);
+    private static final Logger LOG = PlainTextLogger.of(DeferredHttpStart.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     /**

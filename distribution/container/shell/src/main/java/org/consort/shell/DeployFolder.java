@@ -14,6 +14,7 @@ import java.util.Properties;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.apache.felix.fileinstall.ArtifactInstaller;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -21,7 +22,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Installs the jars in {@code deploy/}, which File Install watches. If a jar contains the same or a newer version of an
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class DeployFolder implements ArtifactInstaller {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DeployFolder.class);
+    private static final Logger LOG = PlainTextLogger.of(DeployFolder.class);
     private static final String REFERENCE = "reference:";
     private static final String INDEX = "index.properties";
 

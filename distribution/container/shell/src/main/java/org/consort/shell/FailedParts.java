@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.Constants;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -19,7 +20,6 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restarts configured components that have failed to start, such as an HTTP server whose port was in use. Declarative
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 @Component(service = FailedParts.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class FailedParts {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FailedParts.class);
+    private static final Logger LOG = PlainTextLogger.of(FailedParts.class);
     private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int MAX_RETRY_INTERVAL = 64;
 

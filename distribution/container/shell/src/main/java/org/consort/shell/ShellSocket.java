@@ -19,8 +19,8 @@ import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.consort.commands.NodeServices;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The admin socket, which runs commands for any user who has access to the container's {@code run} folder. It listens
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ShellSocket {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ShellSocket.class);
+    private static final Logger LOG = PlainTextLogger.of(ShellSocket.class);
     private static final int MOST_SESSIONS = 64;
 
     /** The first shell command that {@code consort start} runs. The server waits until this command is registered. */

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.access.Role;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the routes directly inside the container, with all permissions. It is only for users of the container's shell
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) implements Endpoint {
 
-    private static final Logger AUDIT = LoggerFactory.getLogger("org.consort.http.audit");
+    private static final Logger AUDIT = PlainTextLogger.of("org.consort.http.audit");
     private static final int BODY_LIMIT_BYTES = 16 << 20;
 
     @Override

@@ -15,6 +15,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.internal.NameSuggestions;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,12 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The current groups of this node, and the other services that handlers use. Thread-safe. */
 @Component(service = NodeServices.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class NodeServices {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NodeServices.class);
+    private static final Logger LOG = PlainTextLogger.of(NodeServices.class);
 
     private record Tracked(EventHistory history, Registration listener) {}
 

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletionException;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The failure of a request, which is sent to the client as a problem response (RFC 9457). Its detail explains what
@@ -29,7 +29,7 @@ public final class Problem extends RuntimeException {
     public static final int UNKNOWN = 504;
 
     private static final long serialVersionUID = 1L;
-    private static final Logger LOG = LoggerFactory.getLogger(Problem.class);
+    private static final Logger LOG = PlainTextLogger.of(Problem.class);
 
     private final int status;
     private final transient Map<String, Object> facts = new LinkedHashMap<>();

@@ -18,9 +18,9 @@ import org.consort.commands.Refusals;
 import org.consort.commands.Route;
 import org.consort.commands.Routes;
 import org.consort.commands.StreamedBody;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.access.Role;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Serves the requests of the HTTP API. A request occupies a thread only while a handler processes it or waits for the
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class ApiServlet extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
-    private static final Logger LOG = LoggerFactory.getLogger(ApiServlet.class);
+    private static final Logger LOG = PlainTextLogger.of(ApiServlet.class);
     private static final byte[] NO_BODY = {};
     private static final long STOP_MILLIS = 2_000;
 

@@ -5,9 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.consort.commands.Problem;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.access.Role;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
@@ -18,7 +18,7 @@ import org.slf4j.event.Level;
 final class AuditLog implements LongSupplier {
 
     /** The logger's name is documented, because users configure its level or send its output to a separate file. */
-    private static final Logger LOG = LoggerFactory.getLogger("org.consort.http.audit");
+    private static final Logger LOG = PlainTextLogger.of("org.consort.http.audit");
 
     private static final long PAUSE_NANOS = 1_000_000_000L;
 

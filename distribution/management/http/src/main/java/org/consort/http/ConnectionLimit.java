@@ -13,11 +13,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.consort.internal.PlainTextLogger;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.ServerConnector;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Limits the number of connections to the server, so that clients can't use up the file descriptors that groups need.
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionLimit {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
+    private static final Logger LOG = PlainTextLogger.of(ConnectionLimit.class);
     private static final Path PROCESS_LIMITS = Path.of("/proc/self/limits");
     private static final Pattern OPEN_FILES = Pattern.compile("Max open files +(\\d+)");
     private static final long HEAP_BYTES_EACH = 8L * BodyMemory.FREE_BYTES;

@@ -14,14 +14,14 @@ import org.consort.commands.ApiRequest;
 import org.consort.commands.ApiResponse;
 import org.consort.commands.Problem;
 import org.consort.commands.Route;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.access.Role;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The open event streams, and the event buffers that they read. */
 final class EventStreams {
 
-    private static final Logger LOG = LoggerFactory.getLogger(EventStreams.class);
+    private static final Logger LOG = PlainTextLogger.of(EventStreams.class);
     private static final String PATH = "/v1/groups/{group}/events";
 
     private final Map<Group, EventCollector> collectors = new ConcurrentHashMap<>();

@@ -15,9 +15,9 @@ import org.consort.commands.PendingBody;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A request and its response. An exchange occupies no thread while it waits for a slow client or for a pending
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Exchange {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final Logger LOG = PlainTextLogger.of(Exchange.class);
     private static final long POLL_MILLIS = 1_000;
 
     private final AsyncContext async;

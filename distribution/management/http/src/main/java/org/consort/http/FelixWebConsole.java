@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -17,7 +18,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.servlet.runtime.HttpServiceRuntime;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the Apache Felix Web Console on this server while {@code webconsole = true} is configured. Installs and starts
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class FelixWebConsole {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FelixWebConsole.class);
+    private static final Logger LOG = PlainTextLogger.of(FelixWebConsole.class);
 
     private final BundleContext bundles;
     private final List<Bundle> installed = new ArrayList<>();

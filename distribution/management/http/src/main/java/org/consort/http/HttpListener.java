@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.commands.Problem;
+import org.consort.internal.PlainTextLogger;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -27,7 +28,6 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ConfigurationException;
 import org.osgi.service.cm.ManagedService;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes Felix HTTP listen at an address. Felix HTTP opens its port when it receives a configuration
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpListener implements HttpConfiguration.Customizer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpListener.class);
+    private static final Logger LOG = PlainTextLogger.of(HttpListener.class);
     private static final String PID = "org.apache.felix.http";
     private static final String HOST = "org.apache.felix.http.host";
     private static final String PORT = "org.osgi.service.http.port";

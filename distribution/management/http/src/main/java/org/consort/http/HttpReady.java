@@ -1,13 +1,13 @@
 package org.consort.http;
 
 import java.util.Map;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.servlet.runtime.HttpServiceRuntime;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A component that is active while the server is listening. Until the server listens, the component is reported as
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class HttpReady {
 
-    private static final Logger LOG = LoggerFactory.getLogger(HttpReady.class);
+    private static final Logger LOG = PlainTextLogger.of(HttpReady.class);
 
     /** Called by Declarative Services when the server is available. */
     @Activate

@@ -14,14 +14,14 @@ import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Set;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Generates a random token if none exists, because a default token would be known to everybody. */
 final class InitialToken {
 
-    private static final Logger LOG = LoggerFactory.getLogger(InitialToken.class);
+    private static final Logger LOG = PlainTextLogger.of(InitialToken.class);
     private static final int BYTES = 32;
 
     private InitialToken() {}

@@ -17,14 +17,14 @@ import org.consort.commands.Json;
 import org.consort.commands.Problem;
 import org.consort.commands.Query;
 import org.consort.commands.Route;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.access.Role;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The routes that report the state and load of groups to the console and to dashboards. */
 final class PulseHandlers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PulseHandlers.class);
+    private static final Logger LOG = PlainTextLogger.of(PulseHandlers.class);
 
     private final Semaphore room;
     private final Map<Group, GroupPulse> pulses = new ConcurrentHashMap<>();

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.commands.NodeServices;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
 import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
@@ -24,7 +25,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.servlet.whiteboard.Preprocessor;
-import org.slf4j.LoggerFactory;
 
 /**
  * The HTTP API of this node, configured by {@code org.consort.http}: a servlet that answers requests, and an access
@@ -69,7 +69,7 @@ public final class Server {
                 TokenFile.read(
                         InitialToken.in(InitialToken.place(settings, bundles)),
                         "org.consort.http",
-                        LoggerFactory.getLogger(Server.class)::error),
+                        PlainTextLogger.of(Server.class)::error),
                 audit,
                 connections::admitted);
         this.servlet = new ApiServlet(node, settings.bounds(), audit);

@@ -22,16 +22,16 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.commands.Extension;
+import org.consort.internal.PlainTextLogger;
 import org.consort.monitoring.Metric;
 import org.consort.monitoring.MetricCatalogue;
 import org.consort.monitoring.StatisticsSample;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Converts all metrics of a node to the Prometheus data model. */
 final class PrometheusMetrics {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PrometheusMetrics.class);
+    private static final Logger LOG = PlainTextLogger.of(PrometheusMetrics.class);
 
     private PrometheusMetrics() {}
 

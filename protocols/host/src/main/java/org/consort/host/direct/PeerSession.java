@@ -26,12 +26,12 @@ import org.consort.RejectedException;
 import org.consort.host.direct.RecordReader.Received;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.submission.SlabPool;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MalformedException;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Sends and receives the direct messages between this member and one peer, for as long as that peer is in the view.
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerSession implements ReceivedMessage.Answers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PeerSession.class);
+    private static final Logger LOG = PlainTextLogger.of(PeerSession.class);
     private static final int REQUEST_LIMIT = 1 << 16;
     private static final long REPORT_BYTES = 256 << 10;
     private static final long QUEUED_REPLY_BYTES = 128 << 20;

@@ -13,8 +13,8 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes members whose state a model no longer trusts (ejects). An ejected member leaves gracefully as soon as it
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Ejection {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Ejection.class);
+    private static final Logger LOG = PlainTextLogger.of(Ejection.class);
     private static final int WHY_LIMIT = 500;
 
     private final MemberContext context;

@@ -15,9 +15,9 @@ import org.consort.host.kernel.context.Phase;
 import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Shuts a member down, whatever the reason: it decides what happens to the member's state, notifies the other members,
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * hangs.
  */
 final class Ending {
-    private static final Logger LOG = LoggerFactory.getLogger(Ending.class);
+    private static final Logger LOG = PlainTextLogger.of(Ending.class);
 
     private final Parts parts;
     private final MemberContext context;

@@ -7,8 +7,8 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Leaves the group gracefully. It stops accepting submissions, waits for a limited time until the accepted submissions
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 final class GracefulLeave {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GracefulLeave.class);
+    private static final Logger LOG = PlainTextLogger.of(GracefulLeave.class);
 
     private final MemberContext context;
     private final GroupState state;

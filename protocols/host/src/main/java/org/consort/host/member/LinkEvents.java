@@ -11,16 +11,16 @@ import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.peers.FrameSender;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.CrashEvidence;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies a channel's link events to the {@link Peers}, and notifies the components that are waiting for a link. Runs
  * on the group's thread.
  */
 final class LinkEvents {
-    private static final Logger LOG = LoggerFactory.getLogger(LinkEvents.class);
+    private static final Logger LOG = PlainTextLogger.of(LinkEvents.class);
 
     private final MemberContext context;
     private final Peers peers;

@@ -10,6 +10,7 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -18,7 +19,6 @@ import org.consort.spi.transport.ChannelHandler.ConnectFailure;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes the events of a channel on to a {@link LocalMember}. No exception reaches the transport's thread: a bad frame
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberChannelHandler implements ChannelHandler {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemberChannelHandler.class);
+    private static final Logger LOG = PlainTextLogger.of(MemberChannelHandler.class);
 
     private final GroupContext groupContext;
 

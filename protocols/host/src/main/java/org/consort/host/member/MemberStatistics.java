@@ -24,10 +24,10 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.peers.ResponseTimeout;
 import org.consort.host.kernel.peers.SilenceDetector;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Exchanges periodic status reports with the other members, and publishes statistics about them: the status that each
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class MemberStatistics implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemberStatistics.class);
+    private static final Logger LOG = PlainTextLogger.of(MemberStatistics.class);
     private static final int REASON_LIMIT_CHARS = 300;
     private static final long STATISTICS_NANOS = 1_000_000_000L;
     private static final int REMEMBERED = 32;

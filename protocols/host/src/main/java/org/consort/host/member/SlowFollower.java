@@ -4,8 +4,8 @@ import org.consort.host.durable.storage.LogStorage;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Removes this member from a durable group if its disk can't write a snapshot as fast as the group writes, while a
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * snapshot, and then catches up like a node that has restarted. Runs on the group's thread.
  */
 final class SlowFollower {
-    private static final Logger LOG = LoggerFactory.getLogger(SlowFollower.class);
+    private static final Logger LOG = PlainTextLogger.of(SlowFollower.class);
     private static final String WHY =
             "the group writes faster than this node's disk can take a snapshot, so the others continue without it";
 

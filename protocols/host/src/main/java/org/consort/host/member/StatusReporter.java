@@ -14,10 +14,10 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.ordering.OrderingWatchdog;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Timelines;
 import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Derives the status that users see, the {@link org.consort.host.kernel.context.GroupStatus}, from the changes of the
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StatusReporter implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StatusReporter.class);
+    private static final Logger LOG = PlainTextLogger.of(StatusReporter.class);
 
     private final MemberContext context;
     private final GroupState state;

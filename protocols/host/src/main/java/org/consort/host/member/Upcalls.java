@@ -16,6 +16,7 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.epochs.RecordLog;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.peers.ResponseTimeout;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.MemoryShare;
@@ -28,7 +29,6 @@ import org.consort.spi.protocol.VoterSet;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Forwards the calls that protocols and low-level components make to the higher-level components of the member that
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * interface is documented otherwise.
  */
 final class Upcalls implements Parts.Calls {
-    private static final Logger LOG = LoggerFactory.getLogger(Upcalls.class);
+    private static final Logger LOG = PlainTextLogger.of(Upcalls.class);
 
     private final LocalMember member;
 

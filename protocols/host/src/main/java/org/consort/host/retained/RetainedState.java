@@ -24,6 +24,7 @@ import org.consort.host.kernel.log.Lineage;
 import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MemoryShare;
@@ -31,7 +32,6 @@ import org.consort.spi.Timelines;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the state that this node had as a member, from the time it starts to rejoin until it is a member again. The
@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RetainedState {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RetainedState.class);
+    private static final Logger LOG = PlainTextLogger.of(RetainedState.class);
 
     /**
      * A copy for the next node, with one reference that its receiver has to close.

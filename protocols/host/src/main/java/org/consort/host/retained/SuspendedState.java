@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.consort.host.kernel.context.GroupContext;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The state that a suspended node leaves for the next node in the same process, in
@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  */
 @SuppressWarnings("ArrayRecordComponent") // An array component is safe, because instances are never compared.
 record SuspendedState(Optional<LocalSnapshot> retained, byte[] notes, Set<LocalSnapshot> unsaved) {
-    private static final Logger LOG = LoggerFactory.getLogger(SuspendedState.class);
+    private static final Logger LOG = PlainTextLogger.of(SuspendedState.class);
     private static final int FORMAT = 1;
 
     /** Stores this state in the environment for the next node. Must be called on the transfer executor. */

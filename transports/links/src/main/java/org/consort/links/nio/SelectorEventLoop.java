@@ -10,12 +10,12 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.LinkEventLoop;
 import org.consort.links.handshake.HandshakeContext;
 import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An event loop that is based on an NIO selector. Each iteration serves the {@link Connection}s that are ready, runs
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public class SelectorEventLoop implements LinkEventLoop {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SelectorEventLoop.class);
+    private static final Logger LOG = PlainTextLogger.of(SelectorEventLoop.class);
 
     /** The maximum number of tasks in a row before the links are served again. */
     private static final int JOBS_PER_TURN = 256;

@@ -11,12 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.LoopThreads;
 import org.consort.links.NetworkErrors;
 import org.consort.links.handshake.HandshakeContext;
 import org.consort.links.handshake.HandshakeRequest;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Accepts the connections of a transport, on a thread of its own, so that a busy group delays no handshake. It passes
@@ -29,7 +29,7 @@ public class SocketListener<C extends SocketGroupChannel> {
     /** The backlog with which to bind the socket. */
     public static final int BACKLOG = 1024;
 
-    private static final Logger LOG = LoggerFactory.getLogger(SocketListener.class);
+    private static final Logger LOG = PlainTextLogger.of(SocketListener.class);
 
     /** The maximum number of connections with an incomplete handshake. */
     private static final int PENDING_HANDSHAKE_LIMIT = 512;

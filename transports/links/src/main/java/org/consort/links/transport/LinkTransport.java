@@ -2,6 +2,7 @@ package org.consort.links.transport;
 
 import java.util.function.Consumer;
 import org.consort.Statistics;
+import org.consort.internal.PlainTextLogger;
 import org.consort.links.ChannelRegistry;
 import org.consort.links.GroupChannel;
 import org.consort.links.LinkEventLoop;
@@ -16,7 +17,6 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The base class of a transport. It distributes the groups over event loops, keeps their channels, and closes
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLoop>
         implements Transport, HandshakeContext<C> {
 
-    private final Logger log = LoggerFactory.getLogger(getClass());
+    private final Logger log = PlainTextLogger.of(getClass());
     private final RateLimitedLog clientWarnings = new RateLimitedLog(log);
     private final LinkSettings settings;
     private final HandshakeFraming framing;

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.osgi.framework.Bundle;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the code of features, each call on a separate thread. A call is interrupted at its deadline. If the call still
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BundleCalls {
 
-    private static final Logger LOG = LoggerFactory.getLogger(BundleCalls.class);
+    private static final Logger LOG = PlainTextLogger.of(BundleCalls.class);
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final Set<Bundle> quarantined = ConcurrentHashMap.newKeySet();

@@ -8,14 +8,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Limits how long a task waits. Each wait ends when the task's timeout expires or the task is cancelled. */
 final class Deadline {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Deadline.class);
+    private static final Logger LOG = PlainTextLogger.of(Deadline.class);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /**

@@ -7,6 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.feature.Features;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.feature.FeatureBackend;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -20,7 +21,6 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.resolver.Resolver;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Attaches a runtime to each group of this node that has the model {@code features}. */
 @Component(
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
         configurationPid = DeployerSettings.PID)
 public final class Deployer {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Deployer.class);
+    private static final Logger LOG = PlainTextLogger.of(Deployer.class);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(15);
 
     private final Container container;

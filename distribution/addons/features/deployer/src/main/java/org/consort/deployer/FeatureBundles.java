@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.consort.internal.PlainTextLogger;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -25,14 +26,13 @@ import org.osgi.framework.namespace.HostNamespace;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the bundles of one group's features in the OSGi framework. Must be used on the thread of the group's tasks.
  */
 final class FeatureBundles {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FeatureBundles.class);
+    private static final Logger LOG = PlainTextLogger.of(FeatureBundles.class);
     private static final Duration REFRESH_TIMEOUT = Duration.ofSeconds(5);
 
     /**

@@ -29,6 +29,7 @@ import java.util.zip.CRC32C;
 import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureSet;
 import org.consort.internal.Digests;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -36,7 +37,6 @@ import org.consort.spi.feature.FeatureCodec;
 import org.consort.spi.feature.FeatureTask;
 import org.consort.spi.feature.StoredFeatures;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The features of one group on disk: an index of the committed features, and their jars, named by SHA-256. Each file is
@@ -44,7 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FeatureStore {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FeatureStore.class);
+    private static final Logger LOG = PlainTextLogger.of(FeatureStore.class);
     private static final int FORMAT = 1;
     private static final int MAX_INDEX_BYTES = 128 << 20;
 

@@ -16,12 +16,12 @@ import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.feature.FeatureDefinition;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.feature.FeatureRuntime;
 import org.consort.spi.feature.FeatureTask;
 import org.consort.spi.feature.StoredFeatures;
 import org.osgi.framework.Bundle;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the features of one group. Each task compares the framework's actual state with the desired state, so it works
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FrameworkRuntime implements FeatureRuntime {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FrameworkRuntime.class);
+    private static final Logger LOG = PlainTextLogger.of(FrameworkRuntime.class);
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(10);
 
     /**

@@ -20,12 +20,12 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
+import org.consort.internal.PlainTextLogger;
 import org.consort.objects.Grant;
 import org.consort.objects.LeaderElection;
 import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.aop.support.AopUtils;
@@ -49,7 +49,7 @@ import org.springframework.util.ReflectionUtils;
  */
 final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Candidates.class);
+    private static final Logger LOG = PlainTextLogger.of(Candidates.class);
     private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ConfigurableApplicationContext context;

@@ -18,10 +18,10 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -37,7 +37,7 @@ import org.springframework.util.StringUtils;
  */
 final class ConsortProperties {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ConsortProperties.class);
+    private static final Logger LOG = PlainTextLogger.of(ConsortProperties.class);
 
     private final Values values;
     private final Map<String, String> group = new TreeMap<>();
@@ -178,7 +178,7 @@ final class ConsortProperties {
             return Optional.of(values.actuator().credentials())
                     .filter(file -> !file.isEmpty())
                     .map(file -> TokenFile.read(
-                            Path.of(file), "the Actuator endpoint", LoggerFactory.getLogger(TokenFile.class)::error));
+                            Path.of(file), "the Actuator endpoint", PlainTextLogger.of(TokenFile.class)::error));
         } catch (IllegalArgumentException e) {
             throw new ConsortPropertyException("consort.actuator.credentials", String.valueOf(e.getMessage()));
         }

@@ -11,8 +11,8 @@ import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.availability.ApplicationAvailability;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
@@ -29,7 +29,7 @@ import org.springframework.context.ApplicationEventPublisher;
  */
 final class Liveness implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Liveness.class);
+    private static final Logger LOG = PlainTextLogger.of(Liveness.class);
     private static final long PERIOD_MILLIS = 500;
 
     /**

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.PlainText;
 import org.consort.commands.CommandCatalogue;
 import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
@@ -65,7 +66,8 @@ public final class Main {
         } catch (CommandException e) {
             return e.report(System.err);
         } catch (IllegalArgumentException e) {
-            System.err.println("consort: " + e.getMessage() + "; see 'consort " + verb + " --help'");
+            System.err.println("consort: " + PlainText.line(String.valueOf(e.getMessage())) + "; see 'consort " + verb
+                    + " --help'");
             // The remaining commands exit with code 1, because for them code 2 would mean that the container is
             // running.
             return usage.isEmpty() || tool.isPresent() || verb.matches("backup|restore|log|doctor|sandbox")
@@ -73,7 +75,8 @@ public final class Main {
                     : CommandException.FAILED;
         } catch (IOException e) {
             // Print a FileSystemException with its class name, because its message is only a path.
-            System.err.println("consort: " + (e instanceof FileSystemException ? e : e.getMessage()));
+            System.err.println("consort: "
+                    + PlainText.lines(String.valueOf(e instanceof FileSystemException ? e : e.getMessage())));
             return usage.isEmpty() || verb.equals("doctor") ? CommandException.ERROR : CommandException.FAILED;
         }
     }

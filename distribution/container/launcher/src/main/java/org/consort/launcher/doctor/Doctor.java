@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.consort.PlainText;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
 import org.slf4j.LoggerFactory;
@@ -50,7 +51,7 @@ public final class Doctor {
         }
         List<String> outcomes = new ArrayList<>();
         found.addAll(findings(node, outcomes));
-        outcomes.forEach(each -> System.out.println("  " + each));
+        outcomes.forEach(each -> System.out.println("  " + PlainText.line(each)));
         System.out.println();
         found.forEach(Doctor::print);
         if (found.isEmpty()) {
@@ -61,8 +62,8 @@ public final class Doctor {
     }
 
     private static void print(Finding finding) {
-        System.out.println("wrong: " + finding.what());
-        System.out.println("   do: " + finding.remedy());
+        System.out.println("wrong: " + PlainText.line(finding.what()));
+        System.out.println("   do: " + PlainText.line(finding.remedy()));
     }
 
     /**

@@ -34,11 +34,11 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.state.MissingMembers;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Produces this member's crash report, and processes the crash reports of other members; see {@link CrashReport}. A
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CrashReports implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CrashReports.class);
+    private static final Logger LOG = PlainTextLogger.of(CrashReports.class);
     private static final int EARLY_LIMIT = 64;
     private static final long RETRY_NANOS = 1_000_000_000L;
     /**

@@ -46,12 +46,12 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.transport.ChannelHandler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs the joining node's side of a join, from the search for the group to the node's first view. The steps appear
@@ -72,7 +72,7 @@ import org.slf4j.LoggerFactory;
  * thread.
  */
 public final class Joiner {
-    private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
+    private static final Logger LOG = PlainTextLogger.of(Joiner.class);
 
     private final MemberContext context;
     private final GroupState state;

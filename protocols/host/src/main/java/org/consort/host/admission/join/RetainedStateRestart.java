@@ -27,8 +27,8 @@ import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
 import org.consort.host.retained.SavedCopy;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restarts an in-memory group from the state that this node has retained. That happens if no node is in the group and
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RetainedStateRestart {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RetainedStateRestart.class);
+    private static final Logger LOG = PlainTextLogger.of(RetainedStateRestart.class);
 
     /**
      * An operator's request that this node continue the group with its retained state.

@@ -31,13 +31,13 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Performs a member's side of a join. It answers join requests according to the {@link AdmissionPolicy}, sends the
@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class Sponsor implements MembershipListener {
 
     private static final long FAILURE_NANOS = 5_000_000_000L;
-    private static final Logger LOG = LoggerFactory.getLogger(Sponsor.class);
+    private static final Logger LOG = PlainTextLogger.of(Sponsor.class);
     private static final int TRANSFER_LIMIT = 4;
     private static final int UNANSWERED_LIMIT = 64;
     private static final int RESTARTS_LIMIT = 64;

@@ -32,6 +32,7 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -40,7 +41,6 @@ import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The joiner's end of a state transfer from one sponsor. It restores the snapshot, applies the log entries that follow
@@ -49,7 +49,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StateReceiver implements ChunkReceiver.Owner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StateReceiver.class);
+    private static final Logger LOG = PlainTextLogger.of(StateReceiver.class);
 
     private static final int READY_LAG_BYTES = 1 << 18;
     /** The transfer number that is used before a transfer has started. */

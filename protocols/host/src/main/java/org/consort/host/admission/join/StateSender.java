@@ -23,11 +23,11 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The sponsor's end of a state transfer to one joiner. It writes a snapshot to the joiner's stream, appends the entries
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class StateSender {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StateSender.class);
+    private static final Logger LOG = PlainTextLogger.of(StateSender.class);
 
     private static final long TAIL_MEMORY_BYTES = 1L << 26;
     private static final long BEHIND_BYTES = 1L << 26;

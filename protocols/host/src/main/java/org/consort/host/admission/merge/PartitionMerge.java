@@ -26,9 +26,9 @@ import org.consort.host.kernel.membership.Heartbeats.Reply;
 import org.consort.host.kernel.membership.PeerSummary;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Merges network partitions when this member meets another side of its group: members that have continued without it,
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PartitionMerge implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PartitionMerge.class);
+    private static final Logger LOG = PlainTextLogger.of(PartitionMerge.class);
     /**
      * For how many suspicion timeouts a warning about another group or denied access stays in effect. The seeds are
      * probed twice in that time.

@@ -10,10 +10,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.consort.host.base.network.CongestionWindow;
 import org.consort.host.base.wire.Chunk;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The sponsor's end of a state transfer stream. It sends the snapshot in chunks while the snapshot is still being
@@ -33,7 +33,7 @@ public final class ChunkSender {
 
     private static final int READ_BYTES = 1 << 18;
 
-    private static final Logger LOG = LoggerFactory.getLogger(ChunkSender.class);
+    private static final Logger LOG = PlainTextLogger.of(ChunkSender.class);
 
     /**
      * The limits on how far the joiner may be behind.

@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.consort.host.base.runtime.Spool;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.Block;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Buffers the log entries that follow a snapshot, encoded as bytes, until the joiner has acknowledged them. The tail
@@ -47,7 +47,7 @@ public final class LogTail {
     /** The length of the header that precedes a record's body, in bytes. */
     public static final int HEADER = 1 + 4;
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogTail.class);
+    private static final Logger LOG = PlainTextLogger.of(LogTail.class);
 
     /** Records are moved to a spool once they exceed the tail's memory limit divided by this number. */
     private static final int MEMORY_SHARE = 8;

@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Objects;
 import org.consort.Group.Condition;
 import org.consort.Group.Condition.Kind;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds the status conditions that one state machine has raised, and logs them. The cost of a change does not depend on
@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ModelConditions {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ModelConditions.class);
+    private static final Logger LOG = PlainTextLogger.of(ModelConditions.class);
     private static final int SHOWN_PER_KIND = 3;
     private static final int SHOWN_CHARACTERS = 2000;
     private static final int FAILURES_PER_PERIOD = 10;

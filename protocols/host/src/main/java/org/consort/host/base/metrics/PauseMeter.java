@@ -3,8 +3,8 @@ package org.consort.host.base.metrics;
 import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import org.consort.ProtocolStack;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Measures how long a stack change interrupts this member's deliveries. The pause is the longest time between two
@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PauseMeter {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PauseMeter.class);
+    private static final Logger LOG = PlainTextLogger.of(PauseMeter.class);
     private static final long LONG_NANOS = 1_000_000_000L;
 
     /** A change of the stack, and its position in the log. */

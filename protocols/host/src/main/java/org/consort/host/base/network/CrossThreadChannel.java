@@ -5,12 +5,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import org.consort.MemberId;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.GroupThread;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A wrapper that lets a member use a channel that runs on a different thread than the member. Frames and events in both
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CrossThreadChannel implements Channel {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CrossThreadChannel.class);
+    private static final Logger LOG = PlainTextLogger.of(CrossThreadChannel.class);
 
     private final Channel delegate;
     private final CrossThreadHandler handler;

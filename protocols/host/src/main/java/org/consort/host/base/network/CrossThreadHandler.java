@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.MemberId;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -14,7 +15,6 @@ import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.CrashEvidence;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The counterpart of a {@link CrossThreadChannel} that runs on the channel's thread. It hands incoming frames and
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CrossThreadHandler implements ChannelHandler {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CrossThreadHandler.class);
+    private static final Logger LOG = PlainTextLogger.of(CrossThreadHandler.class);
 
     /** The limit for the bytes that the member has queued for one link. */
     private static final long LINK_LIMIT_BYTES = 4 << 20;

@@ -5,11 +5,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.CallbackFuture;
 import org.consort.spi.ThreadRole;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The queue that runs one group's callbacks, such as listener calls and completions of futures, in order on one thread
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Callbacks {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Callbacks.class);
+    private static final Logger LOG = PlainTextLogger.of(Callbacks.class);
     private static final int TASK_BYTES = 128;
     private static final long BLOCKED_SECONDS = 10;
 

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.internal.FileTrees;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The directory for a node's files, and the accounting of its free space. Durable logs reserve the space that they need
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+    private static final Logger LOG = PlainTextLogger.of(DataDirectory.class);
 
     /**
      * The name of a temporary file or directory. It consists of the ID and the start time of the process that created

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reports the end of this JVM through a small child process, {@link CrashReporterProcess}, to which it is connected by
@@ -35,7 +35,7 @@ final class JvmCrashReporter implements CrashReporter {
     static final JvmCrashReporter INSTANCE =
             new JvmCrashReporter(TimeUnit.MINUTES.toNanos(1), TimeUnit.SECONDS.toNanos(10));
 
-    private static final Logger LOG = LoggerFactory.getLogger(JvmCrashReporter.class);
+    private static final Logger LOG = PlainTextLogger.of(JvmCrashReporter.class);
 
     private static final Pattern ADDRESS = Pattern.compile(".{1,255}:\\d{1,5}");
 

@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A {@code Disk} that is backed by a directory of the file system. The directory is created with its first file, and is
@@ -30,7 +30,7 @@ public final class JvmDisk implements Disk {
 
     private static final String LOCK = "lock";
 
-    private static final Logger LOG = LoggerFactory.getLogger(JvmDisk.class);
+    private static final Logger LOG = PlainTextLogger.of(JvmDisk.class);
     private static final int PIECE_BYTES = 1 << 18;
     private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -25,9 +25,9 @@ import java.util.concurrent.TimeUnit;
 import org.consort.Registration;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The environment of a real node, which uses the JVM's threads, clock, random numbers and file system. Its threads are
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class JvmEnvironment implements Environment, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JvmEnvironment.class);
+    private static final Logger LOG = PlainTextLogger.of(JvmEnvironment.class);
 
     private static final long KEEP_ALIVE_SECONDS = 5;
 

@@ -5,8 +5,8 @@ import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads the JVM's counters for garbage collection time and processor time. It tolerates a runtime image that lacks the
@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JvmPauses {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JvmPauses.class);
+    private static final Logger LOG = PlainTextLogger.of(JvmPauses.class);
 
     private LongSupplier collectionNanos = () -> 0;
     private LongSupplier processorNanos = System::nanoTime;

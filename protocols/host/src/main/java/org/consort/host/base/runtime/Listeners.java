@@ -8,8 +8,8 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Registration;
 import org.consort.View;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The listeners that are registered with one group. It also remembers the latest view and state for new listeners, and
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Listeners {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Listeners.class);
+    private static final Logger LOG = PlainTextLogger.of(Listeners.class);
 
     /** The index of the first entry of a log, which is the view that contains only the bootstrap node. */
     private static final long BOOTSTRAP_INDEX = 1;

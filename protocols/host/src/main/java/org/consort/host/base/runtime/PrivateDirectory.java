@@ -13,13 +13,13 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 import java.util.UUID;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates and checks directories that other users of the computer can neither read nor change. */
 public final class PrivateDirectory {
 
-    private static final Logger LOG = LoggerFactory.getLogger(PrivateDirectory.class);
+    private static final Logger LOG = PlainTextLogger.of(PrivateDirectory.class);
 
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));

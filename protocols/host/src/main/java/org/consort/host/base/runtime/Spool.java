@@ -7,9 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A buffer that is written sequentially, and can then be read at any offset. It keeps the first bytes in memory and the
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Spool extends OutputStream {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Spool.class);
+    private static final Logger LOG = PlainTextLogger.of(Spool.class);
     private static final int PIECE_BYTES = 1 << 18;
 
     /** The default for the maximum number of bytes that a spool keeps in memory before it uses a temporary file. */

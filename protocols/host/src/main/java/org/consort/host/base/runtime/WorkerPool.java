@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The pool of worker threads on which a group runs user code that may block. While a task waits for a future, the pool
@@ -26,7 +26,7 @@ final class WorkerPool implements Environment.TaskExecutor {
     static final int MAX_WAITING = 256;
     static final int MAX_WAITING_IN_RESERVE = 1024;
 
-    private static final Logger LOG = LoggerFactory.getLogger(WorkerPool.class);
+    private static final Logger LOG = PlainTextLogger.of(WorkerPool.class);
 
     private final String name;
     private final int threads;

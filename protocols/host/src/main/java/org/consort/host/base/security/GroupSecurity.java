@@ -11,9 +11,9 @@ import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.SecurityLevel;
 import org.consort.SecurityStatus;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The security state of one group at this node: the current {@link LinkPolicy}, and the channels that enforce it. Only
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupSecurity {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupSecurity.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupSecurity.class);
 
     /**
      * The role under which records are signed. It must differ from the roles of the handshake, because in a handshake a

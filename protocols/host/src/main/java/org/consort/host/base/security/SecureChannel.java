@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.SecurityLevel;
 import org.consort.SecurityStatus;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Frame;
 import org.consort.spi.Slab;
 import org.consort.spi.transport.Channel;
@@ -21,7 +22,6 @@ import org.consort.spi.transport.GroupThread;
 import org.consort.spi.transport.LinkAuthenticator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The security layer of one channel. It seals outgoing frames, opens incoming frames, and closes a link on which a
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SecureChannel extends ForwardingChannelHandler implements Channel, KeyExchange.Listener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(SecureChannel.class);
+    private static final Logger LOG = PlainTextLogger.of(SecureChannel.class);
     private static final String REVOKED = "this node no longer accepts the link's transport, security level or secret";
 
     private final GroupSecurity security;

@@ -41,12 +41,12 @@ import org.consort.host.kernel.peers.FrameSender;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Timelines;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out a stack change that an operator forces on a group whose protocol can no longer order entries. The member
@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ForcedStackChange {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ForcedStackChange.class);
+    private static final Logger LOG = PlainTextLogger.of(ForcedStackChange.class);
 
     /** A forced change of the protocol stack that was requested at this member. */
     private static final class Task {

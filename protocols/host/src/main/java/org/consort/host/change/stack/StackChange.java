@@ -35,13 +35,13 @@ import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.host.kernel.peers.SilenceDetector;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes the stack (the protocol, its settings or the transport) of a running group by a vote in the log. The steps
@@ -62,7 +62,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class StackChange implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(StackChange.class);
+    private static final Logger LOG = PlainTextLogger.of(StackChange.class);
 
     /**
      * The maximum time for which this member holds back new submissions after it has agreed to a change. Whatever the

@@ -19,9 +19,9 @@ import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.peers.NetworkPaths;
 import org.consort.host.kernel.peers.SilenceDetector;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves this member to a proposed transport as part of a stack change. It opens an endpoint on that transport,
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TransportMigration {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TransportMigration.class);
+    private static final Logger LOG = PlainTextLogger.of(TransportMigration.class);
 
     /**
      * The result of checking whether this member can run a proposed stack or transport: either ready, or the reason for

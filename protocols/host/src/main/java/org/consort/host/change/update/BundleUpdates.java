@@ -32,11 +32,11 @@ import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a running group on the currently installed versions of its models, protocol and transports, so that their
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class BundleUpdates {
 
-    private static final Logger LOG = LoggerFactory.getLogger(BundleUpdates.class);
+    private static final Logger LOG = PlainTextLogger.of(BundleUpdates.class);
 
     private static final long RETRY_NANOS = 100_000_000L;
 

@@ -25,11 +25,11 @@ import org.consort.host.kernel.models.ModelContext;
 import org.consort.host.kernel.models.ModelSlot;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachine;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces a model's state machine with a new version while the member runs. It waits until this member's submissions
@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ModelBundleUpdates {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ModelBundleUpdates.class);
+    private static final Logger LOG = PlainTextLogger.of(ModelBundleUpdates.class);
     private static final long DRAIN_NANOS = 2_000_000_000L;
     private static final long POLL_NANOS = 2_000_000L;
     private static final int BUFFER_BYTES = 1 << 16;

@@ -16,9 +16,9 @@ import org.consort.host.kernel.epochs.Epochs;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the protocol instance with one from a new version of its bundle while the member runs. The group begins a
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ProtocolBundleUpdate implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ProtocolBundleUpdate.class);
+    private static final Logger LOG = PlainTextLogger.of(ProtocolBundleUpdate.class);
     private static final long RETRY_NANOS = 50_000_000L;
 
     private final MemberContext context;

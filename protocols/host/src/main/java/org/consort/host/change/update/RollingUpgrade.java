@@ -22,10 +22,10 @@ import org.consort.host.kernel.log.VersionLevels.Announcement;
 import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.WireVersion;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles this member's part in a rolling upgrade. It announces the member's installed versions in the log if they
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RollingUpgrade implements MembershipListener {
 
-    private static final Logger LOG = LoggerFactory.getLogger(RollingUpgrade.class);
+    private static final Logger LOG = PlainTextLogger.of(RollingUpgrade.class);
 
     private final MemberContext context;
     private final GroupState state;

@@ -16,10 +16,10 @@ import org.consort.host.kernel.peers.FrameSender;
 import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replaces the transport with a new version of its bundle while the member runs. The port is closed only after every
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransportBundleUpdate {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TransportBundleUpdate.class);
+    private static final Logger LOG = PlainTextLogger.of(TransportBundleUpdate.class);
     private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
     private final MemberContext context;

@@ -15,9 +15,9 @@ import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Timelines;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Bootstraps a group from the backup file in this node's log directory. The new group has the backup's state and
@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * {@link org.consort.host.durable.storage.LogStorage} deletes the file afterwards. Runs on the group's thread.
  */
 public final class BackupRestore {
-    private static final Logger LOG = LoggerFactory.getLogger(BackupRestore.class);
+    private static final Logger LOG = PlainTextLogger.of(BackupRestore.class);
 
     private final MemberContext context;
     private final GroupState state;

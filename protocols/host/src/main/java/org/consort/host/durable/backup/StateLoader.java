@@ -9,13 +9,13 @@ import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
 import org.consort.host.retained.SavedCopy;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the states that {@link StateSaver} has saved in earlier processes, and passes them to the retained state. */
 public final class StateLoader {
-    private static final Logger LOG = LoggerFactory.getLogger(StateLoader.class);
+    private static final Logger LOG = PlainTextLogger.of(StateLoader.class);
 
     private final GroupContext groupContext;
     private final List<Found> found = new ArrayList<>();

@@ -25,10 +25,10 @@ import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the state of an in-memory group to a rescue file before this node discards it, in cases where no other copy may
@@ -41,7 +41,7 @@ public final class StateRescue {
         void saved(Path file, List<String> incompleteModels);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger(StateRescue.class);
+    private static final Logger LOG = PlainTextLogger.of(StateRescue.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
     /**

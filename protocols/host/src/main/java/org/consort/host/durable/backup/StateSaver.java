@@ -11,17 +11,17 @@ import org.consort.host.base.runtime.Spool;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the retained state of a node that stops, so that its next process can continue the group. {@link StateLoader}
  * reads it. See {@code docs/internals/adr/0074-a-planned-stop-saves-the-state.md}. Runs on the transfer executor.
  */
 public final class StateSaver {
-    private static final Logger LOG = LoggerFactory.getLogger(StateSaver.class);
+    private static final Logger LOG = PlainTextLogger.of(StateSaver.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
     /**

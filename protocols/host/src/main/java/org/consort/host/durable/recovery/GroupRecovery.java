@@ -41,6 +41,7 @@ import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -48,7 +49,6 @@ import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restarts this node from its durable log, in the same way whether or not the group is running. The steps appear in
@@ -65,7 +65,7 @@ import org.slf4j.LoggerFactory;
  * {@code docs/internals/adr/0058-fixed-voters.md}. Runs on the group's thread.
  */
 public final class GroupRecovery implements MembershipListener {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupRecovery.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupRecovery.class);
 
     /**
      * For how many suspicion timeouts a node searches for the group on a different transport than its log names, before

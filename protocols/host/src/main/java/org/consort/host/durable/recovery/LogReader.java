@@ -23,8 +23,8 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads this node's durable log when a member starts. If the log is damaged or has an unknown format, it ends the
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogReader {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+    private static final Logger LOG = PlainTextLogger.of(LogReader.class);
     private static final long RETRY_NANOS = 5_000_000_000L;
 
     /** An epoch log as it was read from disk: its files, its verified snapshot, and the records of each epoch. */

@@ -16,8 +16,8 @@ import org.consort.host.durable.storage.OverwrittenEntries;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.RecoveryNotes;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns the operator if log entries were overwritten that may have been acknowledged. An acknowledged entry was held by
@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>The warning lasts until an operator removes the marked files, even across restarts. Runs on the group's thread.
  */
 final class OverwriteWarning {
-    private static final Logger LOG = LoggerFactory.getLogger(OverwriteWarning.class);
+    private static final Logger LOG = PlainTextLogger.of(OverwriteWarning.class);
     private static final long LIST_NANOS = 2_000_000_000L;
     private static final String MARKED = "overwritten-*.review";
 

@@ -29,11 +29,11 @@ import org.consort.host.kernel.membership.PeerLinks;
 import org.consort.host.kernel.membership.PeerSummary;
 import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Timelines;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which processes the protocol of a durable group may communicate with. Besides the members, these are the
@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * and neither loses any data. Runs on the group's thread.
  */
 public final class Replicas {
-    private static final Logger LOG = LoggerFactory.getLogger(Replicas.class);
+    private static final Logger LOG = PlainTextLogger.of(Replicas.class);
     private static final String RUNBOOK =
             ". Both nodes keep their data. Decide which side to keep. Stop all nodes of the other side, and move their"
                     + " logs away; see 'Two nodes refuse each other' in docs/operations/durable-groups.md";

@@ -4,9 +4,9 @@ import java.util.function.BooleanSupplier;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.Transport;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves a joining node to another transport, because a member or this node's log has reported that the group runs
@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class TransportRedirect {
 
-    private static final Logger LOG = LoggerFactory.getLogger(TransportRedirect.class);
+    private static final Logger LOG = PlainTextLogger.of(TransportRedirect.class);
 
     private final MemberContext context;
     private final GroupState state;

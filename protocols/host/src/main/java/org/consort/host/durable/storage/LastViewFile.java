@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.LastView;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores the last view of this node's member on disk. Each change is appended to a file as {@code length 4 | crc 4 |
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LastViewFile {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LastViewFile.class);
+    private static final Logger LOG = PlainTextLogger.of(LastViewFile.class);
     private static final String PREFIX = "view-";
     /**
      * The name of an empty marker file, which needs no disk space. It exists while the last view would keep this node

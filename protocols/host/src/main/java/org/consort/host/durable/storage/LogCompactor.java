@@ -4,11 +4,11 @@ import java.io.IOException;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.DurableProtocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compacts an epoch log so that it stays short. From time to time, it takes a snapshot of the group's state and makes
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 final class LogCompactor {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogCompactor.class);
+    private static final Logger LOG = PlainTextLogger.of(LogCompactor.class);
     private static final long RETRY_NANOS = 2_000_000_000L;
 
     private enum Step {

@@ -21,11 +21,11 @@ import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the durable logs of one member: it stores the records of its protocol instances on disk, together with the
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogStorage implements LogStore, EpochLog.Owner {
 
-    private static final Logger LOG = LoggerFactory.getLogger(LogStorage.class);
+    private static final Logger LOG = PlainTextLogger.of(LogStorage.class);
 
     private final MemberContext context;
     private final Conditions.Source failing;

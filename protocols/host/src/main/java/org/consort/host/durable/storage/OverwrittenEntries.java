@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.consort.host.base.runtime.Disk;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.Block;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Saves the entries that a leader overwrites in this node's log, like MongoDB's rollback files. Such entries were never
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class OverwrittenEntries {
     static final int FILE_LIMIT = 100;
 
-    private static final Logger LOG = LoggerFactory.getLogger(OverwrittenEntries.class);
+    private static final Logger LOG = PlainTextLogger.of(OverwrittenEntries.class);
     private static final String PREFIX = "overwritten-";
     private static final String REVIEW = ".review";
     private static final String PENDING = ".pending";

@@ -5,15 +5,15 @@ import org.consort.Group.Condition.Kind;
 import org.consort.host.base.metrics.Conditions;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rewrites the {@link LogOwner} file if it is deleted while the node runs. Without that file, the node could not
  * restart from its log. Runs on the group's thread.
  */
 final class OwnerCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnerCheck.class);
+    private static final Logger LOG = PlainTextLogger.of(OwnerCheck.class);
     private static final long INTERVAL_NANOS = 1_000_000_000L;
 
     private final MemberContext context;

@@ -28,16 +28,16 @@ import org.consort.host.base.metrics.PauseMeter;
 import org.consort.host.base.network.MemberExecutor;
 import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.Listeners;
+import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Holds what users see of a group at this node, across the incarnations of its member: identity, state, view and stack.
  * It reports each change to the users' listeners. The group's thread updates it, and any thread may read it.
  */
 public final class GroupStatus {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupStatus.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupStatus.class);
     /**
      * How long a misconfiguration must last before the first warning. A brief refusal is normal while the group still
      * counts the node's previous incarnation as a member.

@@ -19,10 +19,10 @@ import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.security.GroupSecurity;
 import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.ProtocolGuard;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The context that every component (part) of one incarnation of a member shares: the member's identity, thread, clock
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * <p>Must be used on the group's thread, unless a method is documented otherwise.
  */
 public final class MemberContext {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberContext.class);
+    private static final Logger LOG = PlainTextLogger.of(MemberContext.class);
     /** Operations on the member as a whole, which any of its components may request. */
     public interface Lifecycle {
         /** See {@link MemberContext#finish}. */

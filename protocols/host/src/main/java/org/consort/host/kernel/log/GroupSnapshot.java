@@ -18,12 +18,12 @@ import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.Reassembler.Partial;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.model.Snapshot;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A snapshot of a group's whole replicated state at one log index. It is taken on the group's thread, which is fast,
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupSnapshot {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshot.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupSnapshot.class);
     private static final int VERSION = 7;
     private static final int HEAD_LIMIT_BYTES = 1 << 24;
 

@@ -24,11 +24,11 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Carries out all changes of this member's view and epoch, from bootstrapping or joining the group to stack changes,
@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * the group's thread.
  */
 public final class Membership {
-    private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final Logger LOG = PlainTextLogger.of(Membership.class);
     private static final long PREPARE_RETRY_NANOS = 5_000_000_000L;
 
     private final MemberContext context;

@@ -13,10 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.consort.Outcome;
 import org.consort.Registration;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.model.AwaitedRegistration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements the dynamic proxy that users hold for a model whose API is an interface. It forwards calls to the
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ModelProxy implements InvocationHandler {
 
-    private static final Logger LOG = LoggerFactory.getLogger(ModelProxy.class);
+    private static final Logger LOG = PlainTextLogger.of(ModelProxy.class);
 
     /**
      * A recorded call that has returned a registration. It is repeated with each new version until the registration is

@@ -11,6 +11,7 @@ import org.consort.MemberId;
 import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MalformedException;
 import org.consort.spi.Slab;
 import org.consort.spi.protocol.Block;
@@ -22,7 +23,6 @@ import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.protocol.VotingProtocol;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Wraps a protocol instance, so that each call from the host crosses the {@link ProtocolGuard}, which detects
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GuardedProtocol implements DurableProtocol, VotingProtocol, EngineProtocol {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GuardedProtocol.class);
+    private static final Logger LOG = PlainTextLogger.of(GuardedProtocol.class);
 
     private final Protocol protocol;
     private final ProtocolFactory factory;

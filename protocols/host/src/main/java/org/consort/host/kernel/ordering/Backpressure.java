@@ -13,10 +13,10 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.submission.SubmissionPacer;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies back pressure when this member's callbacks lag behind, in order to bound its memory use. It asks all members
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Backpressure {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Backpressure.class);
+    private static final Logger LOG = PlainTextLogger.of(Backpressure.class);
     private static final String SLOW_HERE =
             "a callback of the application blocks or can't keep up, and the group's futures and listeners wait for it. Move its work to another thread";
 

@@ -10,8 +10,8 @@ import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects that submissions are waiting and nothing is being ordered, although the protocol reports no stall. The
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class OrderingWatchdog {
 
-    private static final Logger LOG = LoggerFactory.getLogger(OrderingWatchdog.class);
+    private static final Logger LOG = PlainTextLogger.of(OrderingWatchdog.class);
     private static final long LIMIT_NANOS = 5_000_000_000L;
 
     /**

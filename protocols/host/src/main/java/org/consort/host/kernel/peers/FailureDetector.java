@@ -7,11 +7,11 @@ import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides which members are suspected. A member is suspected if it is silent (see {@link SilenceDetector}), if the
@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class FailureDetector {
 
-    private static final Logger LOG = LoggerFactory.getLogger(FailureDetector.class);
+    private static final Logger LOG = PlainTextLogger.of(FailureDetector.class);
     private static final int NOTICE_LIMIT = 1 << 10;
 
     private final MemberContext context;

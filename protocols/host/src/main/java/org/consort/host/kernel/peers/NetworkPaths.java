@@ -14,12 +14,12 @@ import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.network.TransportAddress;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
 import org.consort.spi.transport.Transport;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Manages the network paths on which a member has a channel. There are three kinds: the main path, which the group runs
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NetworkPaths {
 
-    private static final Logger LOG = LoggerFactory.getLogger(NetworkPaths.class);
+    private static final Logger LOG = PlainTextLogger.of(NetworkPaths.class);
 
     /** The callbacks to the local member that uses these network paths. */
     public interface Owner {

@@ -32,6 +32,7 @@ import org.consort.host.kernel.log.SubmissionIds;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.peers.NetworkPaths;
+import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.Settings;
@@ -42,7 +43,6 @@ import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.UndeliveredTail;
 import org.consort.spi.protocol.VoterSet;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * This member's central record of its group: how far it has applied the log, the view, the stack and its epoch, and
@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * with {@link #adopt} and {@code replay}. Used on the group's thread.
  */
 public final class GroupState implements GroupSnapshot.Source {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupState.class);
     /**
      * How long a stall must last before the group is reported as blocked. Reporting a shorter stall would be a false
      * alarm.

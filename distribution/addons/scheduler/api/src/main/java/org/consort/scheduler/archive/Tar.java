@@ -203,6 +203,8 @@ public final class Tar {
             builder.environment().remove("TAR_OPTIONS");
             // Without this variable, tar on macOS adds an extra file with the attributes of each file.
             builder.environment().put("COPYFILE_DISABLE", "1");
+            // The messages are filtered by their English text.
+            builder.environment().put("LANGUAGE", "C");
             Process process = builder.start();
             StringBuilder errors = new StringBuilder();
             return new Run(process, Daemons.start(() -> readErrors(process, errors), "consort-tar"), errors);

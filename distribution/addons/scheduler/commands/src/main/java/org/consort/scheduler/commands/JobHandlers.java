@@ -33,6 +33,7 @@ import org.consort.commands.ProgressResponse;
 import org.consort.commands.Refusals;
 import org.consort.commands.Route;
 import org.consort.commands.StreamedBody;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
@@ -40,7 +41,6 @@ import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.SchedulerError;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles the commands and HTTP requests for the jobs of a group's scheduler. A job is a command that runs at the
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobHandlers {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JobHandlers.class);
+    private static final Logger LOG = PlainTextLogger.of(JobHandlers.class);
     private static final String JOBS = "/v1/groups/{group}/jobs";
     private static final String JOB = JOBS + "/{job}";
     private static final String INPUT = "/v1/groups/{group}/job-input";

@@ -23,10 +23,10 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.consort.internal.Digests;
 import org.consort.internal.FileTrees;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.archive.Tar;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores archives on this member's disk. An archive gets its final file name only when it is complete and synced. If
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointStore {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointStore.class);
+    private static final Logger LOG = PlainTextLogger.of(CheckpointStore.class);
     private static final String PARTIAL = ".partial";
     private static final String ORPHANED = "orphaned";
     private static final int END_BYTES = 1024;

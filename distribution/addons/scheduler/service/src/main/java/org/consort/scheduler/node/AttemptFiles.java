@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.NotExecutedException;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.Job.Archive.Kind;
@@ -29,7 +30,6 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.scheduler.process.CommandProcess;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Restores a job's own directory before its command starts, and saves it as checkpoints and as the result. The methods
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class AttemptFiles {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AttemptFiles.class);
+    private static final Logger LOG = PlainTextLogger.of(AttemptFiles.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long OPEN_TOO_LONG_NANOS = TimeUnit.SECONDS.toNanos(30);

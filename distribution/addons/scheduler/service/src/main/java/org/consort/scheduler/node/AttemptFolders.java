@@ -16,12 +16,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.consort.internal.FileTrees;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.JobDirectory;
 import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The folders in which attempts run at this member. Each folder is named after its job and its attempt's token. A
@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 record AttemptFolders(Path root) {
 
-    private static final Logger LOG = LoggerFactory.getLogger(AttemptFolders.class);
+    private static final Logger LOG = PlainTextLogger.of(AttemptFolders.class);
     private static final Pattern NAME = Pattern.compile("([A-Za-z0-9._-]{1,64})\\.([0-9]{1,18})");
 
     Path of(Job job) {

@@ -22,6 +22,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
@@ -30,7 +31,6 @@ import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.CheckpointTransfer;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps enough copies of each archive. On its own thread, it periodically compares this member's disk with the
@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 final class CheckpointReplicator implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CheckpointReplicator.class);
+    private static final Logger LOG = PlainTextLogger.of(CheckpointReplicator.class);
     private static final long PERIOD_MILLIS = 500;
     private static final long MAX_PERIOD_MILLIS = 30_000;
     private static final int PAUSE_FACTOR = 10;

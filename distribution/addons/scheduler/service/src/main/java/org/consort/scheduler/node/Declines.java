@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.consort.PlainText;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.checkpoint.DiskFullException;
@@ -73,7 +74,7 @@ final class Declines {
                 .map(Backoff::why)
                 .or(() -> check(key, spec, needs));
         if (why.isPresent() && reasons.size() < MAX_PUBLISHED) {
-            String line = why.get().replaceAll("\\p{Cc}|\\R", " ");
+            String line = PlainText.line(why.get());
             reasons.put(key, line.substring(0, Math.min(line.length(), MAX_REASON_LENGTH)));
         }
         return why.isPresent();

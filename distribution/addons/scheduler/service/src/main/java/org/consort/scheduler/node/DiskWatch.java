@@ -10,11 +10,11 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.process.CommandProcess;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps jobs from filling the disk that holds their directories, and possibly the group's log. It pauses all commands
@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DiskWatch {
 
-    private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+    private static final Logger LOG = PlainTextLogger.of(DiskWatch.class);
     private static final long BUSY_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final int RESERVE_PER_BALLAST = 4;

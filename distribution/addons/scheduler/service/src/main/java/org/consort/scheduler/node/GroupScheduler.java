@@ -17,17 +17,17 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Scheduler;
 import org.consort.scheduler.checkpoint.CheckpointStore;
 import org.consort.scheduler.process.Containment;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Runs the job scheduler of one group on this member. */
 final class GroupScheduler implements AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(GroupScheduler.class);
+    private static final Logger LOG = PlainTextLogger.of(GroupScheduler.class);
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final JobSlot.Context context;

@@ -36,6 +36,7 @@ import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
@@ -44,7 +45,6 @@ import org.consort.scheduler.node.OfferTable.Offers;
 import org.consort.scheduler.node.OfferTable.Published;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs jobs at this member. Whenever something has changed, it checks all jobs and requests the next state transition
@@ -57,7 +57,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JobRunner.class);
+    private static final Logger LOG = PlainTextLogger.of(JobRunner.class);
     private static final String UNPROTECTED = "runs no jobs here: the group accepts security level 'none',"
             + " so any user of this machine could run commands on this node. Protect the group (docs/operations/security-levels.md),"
             + " or set 'unprotected = true' in the scheduler's configuration";

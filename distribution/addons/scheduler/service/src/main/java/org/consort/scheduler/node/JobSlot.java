@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
 import org.consort.NotExecutedException;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.checkpoint.JobDirectory;
@@ -24,7 +25,6 @@ import org.consort.scheduler.process.ExitStatus;
 import org.consort.spi.Blocking;
 import org.consort.spi.MalformedException;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * An attempt whose command runs at this member, from the request for it until its result is in the table. A worker
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 final class JobSlot {
 
-    private static final Logger LOG = LoggerFactory.getLogger(JobSlot.class);
+    private static final Logger LOG = PlainTextLogger.of(JobSlot.class);
     private static final String CANCELLED = "cancelled";
 
     /** The dependencies that are shared by all attempts to run a job on this member. */

@@ -30,6 +30,7 @@ import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
@@ -37,7 +38,6 @@ import org.consort.scheduler.SchedulerError;
 import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The jobs of a group, as rows of its replicated database.
@@ -63,7 +63,7 @@ final class JobTable {
     /** The maximum number of jobs, including finished ones. */
     private static final int MAX_JOBS = 50_000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(JobTable.class);
+    private static final Logger LOG = PlainTextLogger.of(JobTable.class);
 
     private final ExtendedDatabase database;
     private final AttemptRows attempts;

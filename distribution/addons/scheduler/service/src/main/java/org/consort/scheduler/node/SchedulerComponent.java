@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.scheduler.Scheduler;
@@ -38,7 +39,6 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The scheduler of a group at this node. There is one instance for each configuration of the factory PID
@@ -58,7 +58,7 @@ public final class SchedulerComponent
     /** The factory PID. */
     public static final String PID = "org.consort.scheduler";
 
-    private static final Logger LOG = LoggerFactory.getLogger(SchedulerComponent.class);
+    private static final Logger LOG = PlainTextLogger.of(SchedulerComponent.class);
     private static final String GROUP = "consort.group";
 
     /**

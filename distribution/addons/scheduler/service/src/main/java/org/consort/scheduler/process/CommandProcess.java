@@ -21,13 +21,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consort.internal.Daemons;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A running command with all its processes. They run under a guard, a supervising shell process whose protocol is
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class CommandProcess {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CommandProcess.class);
+    private static final Logger LOG = PlainTextLogger.of(CommandProcess.class);
 
     /** How long a command has to exit when it is cancelled, or has reached its time limit. */
     public static final Duration GRACE = Duration.ofSeconds(5);

@@ -15,11 +15,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.internal.FileTrees;
+import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.archive.Tar;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Isolates commands from the node and from each other. Each command runs under {@code guard.sh}, in its own PID, mount
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Containment {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Containment.class);
+    private static final Logger LOG = PlainTextLogger.of(Containment.class);
     private static final List<String> NAMESPACES =
             List.of("unshare", "--pid", "--ipc", "--kill-child", "--mount-proc", "--propagation=slave");
     private static final List<String> USER_NAMESPACE = List.of("--map-current-user", "--keep-caps");
