@@ -51,12 +51,13 @@ class PlannedStopTest {
         home.run("stop").expect(1).prints("keeps running");
         home.run("shell", "db get stock chairs").expect(0).prints("twelve");
 
+        ProcessHandle process = ContainerProcess.in(home.folder()).orElseThrow();
         home.signal("TERM");
         Await.until("the failure", () -> home.log().contains("CONSORT-H425"), home::log);
         home.run("stop").expect(1).prints("exits when it has saved the state");
 
         Files.delete(log);
-        Await.until("the exit", () -> ContainerProcess.in(home.folder()).isEmpty(), home::log);
+        Await.until("the exit", () -> !ContainerProcess.isAlive(process.pid()), home::log);
         assertRowIsBack();
     }
 
