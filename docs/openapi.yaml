@@ -1074,7 +1074,7 @@ paths:
                 member: { type: string, description: "Run only on this member" }
                 having: { $ref: "#/components/schemas/Texts", description: "Run only on members with these properties" }
                 after: { type: array, maxItems: 100, items: { type: string }, description: "Jobs that must succeed first" }
-                attempts: { type: integer, minimum: 1, maximum: 100, default: 1, description: "The maximum number of starts. A job is restarted only if its member is lost. A planned stop does not count" }
+                attempts: { type: integer, minimum: 1, maximum: 100, description: "The maximum number of starts: by default 1, or 5 with a checkpoint. A job is restarted only if its member is lost. A planned stop does not count" }
                 ranks: { type: integer, minimum: 1, maximum: 10000, default: 1, description: "How many slots the job needs at once. The command runs once, and starts the other processes" }
                 checkpoint: { type: string, description: "A glob for files in the job's own directory. When one was written, the directory is saved" }
                 copies: { type: integer, minimum: 1, maximum: 9, default: 2, description: "How many members keep each checkpoint. Requires checkpoint" }

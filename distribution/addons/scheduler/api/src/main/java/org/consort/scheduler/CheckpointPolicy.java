@@ -21,6 +21,9 @@ public record CheckpointPolicy(String pattern, int copies) {
     /** The default number of copies, with which a job survives the loss of one disk at a time. */
     public static final int DEFAULT_COPIES = 2;
 
+    /** The default number of attempts of a job with checkpoints. Each resumption after a crash uses one. */
+    public static final int DEFAULT_ATTEMPTS = 5;
+
     /** The maximum number of copies of a checkpoint that a policy may require. */
     public static final int MAX_COPIES = 9;
 

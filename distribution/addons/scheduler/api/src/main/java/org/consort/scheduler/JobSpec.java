@@ -171,12 +171,14 @@ public record JobSpec(
     }
 
     /**
-     * Returns a copy with a {@link CheckpointPolicy}. To resume after a crash, the job also needs more than one
-     * {@linkplain #attempts(int) attempt}.
+     * Returns a copy with a {@link CheckpointPolicy}. If the job has one attempt, the copy has
+     * {@link CheckpointPolicy#DEFAULT_ATTEMPTS}, so that it resumes after a crash. To allow only one, call
+     * {@link #attempts(int)} afterwards.
      */
     public JobSpec checkpoint(String pattern, int copies) {
         Optional<CheckpointPolicy> policy = Optional.of(new CheckpointPolicy(pattern, copies));
-        return new JobSpec(id, command, directory, environment, limits, target, after, attempts, ranks, policy);
+        int most = attempts == 1 ? CheckpointPolicy.DEFAULT_ATTEMPTS : attempts;
+        return new JobSpec(id, command, directory, environment, limits, target, after, most, ranks, policy);
     }
 
     private static void check(boolean holds, String otherwise) {

@@ -55,7 +55,7 @@ final class JobOrder {
                 limits(fields),
                 new JobTarget(fields.textIf("member"), fields.texts("having")),
                 fields.list("after"),
-                small(fields, "attempts", 1),
+                small(fields, "attempts", fields.has("checkpoint") ? CheckpointPolicy.DEFAULT_ATTEMPTS : 1),
                 small(fields, "ranks", 1),
                 fields.textIf("checkpoint")
                         .map(pattern -> new CheckpointPolicy(

@@ -97,12 +97,22 @@ class SchedulerExtensionTest {
                 isHelp, CommandRunner.wantsHelp(CommandCatalogue.onClassPath(), "job", List.of(words.split(" ")), ""));
     }
 
+    private JobSpec submitted(String command) {
+        byte[] body = request(command).split(" ", 2)[1].getBytes(StandardCharsets.UTF_8);
+        return JobOrder.spec(new JsonFields("", Json.readObject(body), List.of(JobOrder.FIELDS)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1", "true --checkpoint r, 5", "true --checkpoint r --attempts 1, 1"})
+    void only_a_job_with_checkpoints_has_several_attempts_by_default(String words, int attempts) {
+        assertEquals(attempts, submitted("job submit " + words).attempts());
+    }
+
     @Test
     void job_options_are_converted_to_the_units_of_the_job_spec() {
-        String sent = request("job submit echo_$A --env A=1=2 --env B= --time 10m --cpu 1h --memory 64MiB --keep 1KiB"
-                + " --member b --having role=worker --after x --after y --attempts 3 --ranks 4 --checkpoint r.*");
-        JobSpec spec = JobOrder.spec(new JsonFields(
-                "", Json.readObject(sent.split(" ", 2)[1].getBytes(StandardCharsets.UTF_8)), List.of(JobOrder.FIELDS)));
+        JobSpec spec = submitted(
+                "job submit echo_$A --env A=1=2 --env B= --time 10m --cpu 1h --memory 64MiB --keep 1KiB"
+                        + " --member b --having role=worker --after x --after y --attempts 3 --ranks 4 --checkpoint r.*");
 
         JobLimits limits =
                 new JobLimits(Optional.of(Duration.ofMinutes(10)), Optional.of(Duration.ofHours(1)), 64 << 20, 1 << 10);

@@ -172,7 +172,7 @@ class AbsenceTest {
         schedulers.get("a").resize(TestMembers.slots(2));
         String line = "cat restart 2>/dev/null && exit; trap 'echo saved >restart; exit' TERM; " + waitForGo();
         JobSpec spec = JobSpec.shell(line).checkpoint("restart", 2).at(JobTarget.member("a"));
-        get(schedulers.get("c").api().submit(spec.id("once")));
+        get(schedulers.get("c").api().submit(spec.id("once").attempts(1)));
         get(schedulers.get("c").api().submit(spec.id("twice").attempts(2)));
         AWAIT.until("both run", () -> folder.resolve("runs").toFile().length() == "up\nup\n".length());
         List.of("b", "c").forEach(name -> schedulers.get(name).close());
@@ -227,7 +227,8 @@ class AbsenceTest {
         Scheduler scheduler = open(Duration.ofHours(1));
         String line = "cat restart 2>/dev/null && exit; trap 'echo saved >restart; exit' TERM; "
                 + "consort-rsh $(sed -n '2s/ .*//p' $CONSORT_HOSTFILE) '" + waitForGo() + "' & wait";
-        get(scheduler.submit(JobSpec.shell(line).id("long").ranks(2).checkpoint("restart", 2)));
+        get(scheduler.submit(
+                JobSpec.shell(line).id("long").ranks(2).checkpoint("restart", 2).attempts(1)));
         AWAIT.until("it runs", () -> Files.exists(folder.resolve("runs")));
         String second = job("long").attempt().orElseThrow().member().name().equals("a") ? "b" : "a";
         consort.cut("a", "b");

@@ -51,6 +51,14 @@ class JobLifecycleTest {
     }
 
     @Test
+    void job_with_checkpoints_is_requeued_by_default_when_its_member_leaves() {
+        Job running = begun(JobLifecycle.submitted(JobSpec.of("true").checkpoint("restart", 2), NOW));
+
+        assertEquals(QUEUED, JobLifecycle.orphaned(running, NOW).state());
+        assertEquals(2, JobSpec.of("true").attempts(2).checkpoint("restart", 2).attempts());
+    }
+
+    @Test
     void orphaned_job_is_requeued_at_its_old_position_until_its_attempts_are_used_up() {
         Job running = begun(JobLifecycle.submitted(JobSpec.of("true").attempts(2), NOW));
 
