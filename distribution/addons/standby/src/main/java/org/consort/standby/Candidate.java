@@ -56,7 +56,10 @@ final class Candidate {
         }
         guards = Guard.Launcher.probe(settings);
         StandbyTable table = new StandbyTable(node, line.value("--group"));
-        // Read the timeline now, so that an unsafe policy is rejected at startup instead of at the first takeover.
+        if (settings.fence().isPresent()) {
+            table.requireDurability();
+        }
+        // Read the timeline now, so that an unsafe group is rejected at startup instead of at the first takeover.
         table.timeline();
         name = line.value("--name").orElse(table.nodeName());
         StandbySettings.checkName("candidate", name);

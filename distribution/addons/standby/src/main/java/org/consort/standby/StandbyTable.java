@@ -32,6 +32,7 @@ final class StandbyTable {
 
     private final Endpoint node;
     private final String group;
+    private boolean mustCheckDurability;
 
     /**
      * A row whose value is a JSON object. A missing row has revision 0, and a missing field reads as an empty string.
@@ -62,21 +63,46 @@ final class StandbyTable {
     }
 
     /**
+     * Makes {@link #timeline} refuse a group in memory, which forgets the holder when all its members crash. The check
+     * runs once, as soon as the node has joined, because only then does it know the group's stack.
+     */
+    void requireDurability() {
+        mustCheckDurability = true;
+    }
+
+    /**
      * Returns the group's timeline, which changes whenever acknowledged writes may have been lost. Returns empty until
      * the node has joined other members or another member has joined it, because a node that has lost its seeds or its
      * disk may have bootstrapped a second group.
      */
     Optional<String> timeline() throws IOException {
-        if (!(send("GET", "/" + group, Map.of()).get("view") instanceof Map<?, ?> view)) {
+        Map<String, Object> facts = send("GET", "/" + group, Map.of());
+        if (!(facts.get("view") instanceof Map<?, ?> view)) {
             return Optional.empty();
         } else if (!String.valueOf(view.get("policy")).matches("(?i)majority|static")) {
             throw new CommandException(
                     CommandException.FAILED,
                     "group '" + group + "' has the policy 'last-survivor', so both sides of a partition would run the"
                             + " daemon: use a group with the policy 'majority' or 'static'");
+        } else if (mustCheckDurability && !isDurable(facts)) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "group '" + group + "' is in memory, so --fence would not know whom to fence after a crash of all"
+                            + " nodes: run 'consort stack set quorum storage=durable'");
         }
+        mustCheckDurability = false;
         boolean isBootstrapView = view.get("number") instanceof Number number && number.longValue() == 1;
         return isBootstrapView ? Optional.empty() : Optional.of(String.valueOf(view.get("timeline")));
+    }
+
+    /** The voters of any durable protocol have disks, but a node that has just joined may not know the voters yet. */
+    private boolean isDurable(Map<String, Object> facts) throws IOException {
+        boolean hasDurableStorage = facts.get("stack") instanceof Map<?, ?> stack
+                && stack.get("settings") instanceof Map<?, ?> settings
+                && "durable".equalsIgnoreCase(String.valueOf(settings.get("storage")));
+        return hasDurableStorage
+                || objects(send("GET", "/" + group + "/voters", Map.of()), "nodes").stream()
+                        .anyMatch(voter -> voter.containsKey("disk"));
     }
 
     /** Executes a transaction, and returns the rows that it reads. Returns empty if a condition does not hold. */

@@ -2,6 +2,7 @@ package org.consort.standby;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import org.consort.commands.CommandException;
 import org.consort.commands.Endpoint;
 import org.consort.internal.Daemons;
 import org.consort.internal.osgi.OpenGroup;
@@ -83,6 +85,10 @@ class CandidateTest {
         Daemons.start(task, name);
     }
 
+    private void makeDurable() {
+        Fixture.run(node, "stack set quorum storage=durable");
+    }
+
     private String inFolder(String script) {
         return "cd '" + folder + "'; " + script;
     }
@@ -116,6 +122,7 @@ class CandidateTest {
 
     @Test
     void stopping_a_node_stops_its_daemon_gracefully_and_hands_over_without_fencing() throws Exception {
+        makeDurable();
         released("");
         start(
                 "a",
@@ -234,7 +241,15 @@ class CandidateTest {
     }
 
     @Test
+    void fence_is_refused_in_a_group_in_memory() {
+        CommandException refusal = assertThrows(CommandException.class, () -> start("a", "true", "--fence=true"));
+
+        assertTrue(String.valueOf(refusal.getMessage()).contains("storage=durable"), refusal::toString);
+    }
+
+    @Test
     void no_daemon_starts_until_a_fence_command_against_the_previous_holder_has_succeeded() throws Exception {
+        makeDurable();
         released("old");
         start("a", "touch a", "--fence=sleep 600", "--start-timeout=1ms");
         awaitListed("a=the fence timed out");

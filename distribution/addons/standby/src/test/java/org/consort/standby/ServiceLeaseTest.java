@@ -113,9 +113,9 @@ class ServiceLeaseTest {
     }
 
     private void bootstrapAlone() {
-        consort.stop("b");
+        consort.kill("b");
         consort.awaitView("a");
-        consort.stop("a");
+        consort.kill("a");
         node = Fixture.endpoint(consort.start("a"));
         consort.awaitView("a");
     }
