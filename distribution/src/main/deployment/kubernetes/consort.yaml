@@ -82,8 +82,7 @@ spec:
     metadata:
       labels: {app.kubernetes.io/name: consort}
     spec:
-      # Do not set shareProcessNamespace: the image's entry point needs process ID 1, so that a crash of the node is
-      # reported. The grace period gives the node's groups time to agree on a view without the node.
+      # Gives the node time to leave its groups, and to save their state.
       terminationGracePeriodSeconds: 30
       automountServiceAccountToken: false
       securityContext:

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests which files the scripts trust, copy and replace. The test's copy of the distribution has no bundles, so no
- * container starts.
+ * Tests which files the scripts trust, copy and replace. The test's copy of the distribution has only the jars that the
+ * launcher needs, so no container starts.
  */
 @Tag("full")
 class ScriptFilesTest {
@@ -27,9 +27,12 @@ class ScriptFilesTest {
 
     @BeforeEach
     void install() throws Exception {
-        shell(
-                        "mkdir -p dist/lib dist/bundles; cp -R \"$0/bin\" \"$0/etc\" \"$0/deployment\" dist; cp \"$0\"/lib/consort-* dist/lib")
-                .expect(0);
+        shell("""
+                mkdir -p dist/lib dist/bundles/3
+                cp -R "$0/bin" "$0/etc" "$0/deployment" dist
+                cp "$0"/lib/consort-* dist/lib
+                cp "$0"/bundles/3/consort-api-* "$0"/bundles/3/consort-host-* dist/bundles/3
+                """).expect(0);
     }
 
     private Result shell(String lines) throws Exception {
@@ -95,6 +98,75 @@ class ScriptFilesTest {
         shell("consort create --home h --secrets s --seeds 'a:1, [::1]:2,fast@dns:b:3,file:/s'")
                 .expect(0);
         shell("cat h/etc/org.consort.group-main.cfg").prints("\nsecurity = encrypted\n");
+    }
+
+    /** Runs the launcher's part of {@code consort run}, which prepares the home and prints the container's command. */
+    private Result prepare(String before, String options) throws Exception {
+        return shell(before + "; sed 's/eval \"$command\"/echo \"$command\" >command/' dist/bin/consort >dist/bin/dry;"
+                + " sh dist/bin/dry run " + options);
+    }
+
+    private void assertHasUsersSecret(String home) throws Exception {
+        shell("cat " + home + "/etc/org.consort.group-main.cfg")
+                .prints("\nname = main\n")
+                .prints("\nsecurity = encrypted\nsecurity.secrets = secrets\n");
+        shell("cmp .config/consort/secrets " + home + "/secrets; ls -l " + home + "/secrets")
+                .expect(0)
+                .prints("-rw-------");
+    }
+
+    @Test
+    void first_start_protects_a_new_home_and_the_distribution_with_the_users_secret() throws Exception {
+        prepare(":", "--home a").expect(0);
+        assertHasUsersSecret("a");
+        prepare(":", "").expect(0);
+        assertHasUsersSecret("dist");
+        prepare(":", "--home b").expect(0);
+        assertHasUsersSecret("b");
+    }
+
+    @Test
+    void new_home_gets_its_own_secret_if_the_users_folder_cannot_be_written() throws Exception {
+        prepare("touch .config", "--home h").expect(0).prints("gets its own secret");
+
+        shell("cat h/secrets").prints("k1 = ");
+        assertTrue(Files.readString(folder.resolve("command")).startsWith("cd "));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "mkdir dist/log",
+                "echo 'seeds = 127.0.0.1:7801' >>dist/etc/org.consort.group-main.cfg",
+                "echo 'security = none' >>dist/etc/org.consort.group-main.cfg",
+                "echo 'bind = 0.0.0.0' >dist/etc/org.consort.transport.tcp-main.cfg"
+            })
+    void start_does_not_change_a_distribution_that_has_run_or_is_configured_for_other_nodes(String lines)
+            throws Exception {
+        prepare(lines + "; cp -R dist/etc before", "").expect(0);
+
+        shell("diff -r before dist/etc; test ! -e dist/secrets").expect(0);
+    }
+
+    @Test
+    void entry_point_refuses_missing_folders_and_secrets_without_a_configuration() throws Exception {
+        String entryPoint = " CONSORT_HOME=h dist/deployment/container/entrypoint";
+
+        shell("CONSORT_CONFIG=typo" + entryPoint).expect(1).prints("CONSORT_CONFIG is 'typo'");
+        shell("CONSORT_SECRETS=typo" + entryPoint).expect(1).prints("CONSORT_SECRETS is 'typo'");
+        shell("mkdir s; CONSORT_SECRETS=s" + entryPoint).expect(1).prints("no configuration that uses them");
+        assertFalse(Files.exists(folder.resolve("h")));
+    }
+
+    /** Under an init process, the container ends with the entry point, and so does the node's crash reporter. */
+    @Test
+    void entry_point_outlives_a_crashed_node_even_if_it_is_not_process_1() throws Exception {
+        Files.writeString(folder.resolve("dist/bin/consort"), "#!/bin/sh\necho $PPID >parent; kill -KILL $$\n");
+
+        shell("CONSORT_HOME=h dist/deployment/container/entrypoint & echo $! >entry; wait $!")
+                .expect(137);
+
+        assertEquals(Files.readString(folder.resolve("entry")), Files.readString(folder.resolve("parent")));
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
@@ -45,17 +46,24 @@ public final class HomeFolders {
         }
     }
 
-    /** Makes a home ready for a start, with the default configuration if it has none. */
+    /**
+     * Makes a home ready for a start. A home without a configuration gets the distribution's, with an encrypted group.
+     */
     public static void prepare(Path base, Path home) throws IOException {
         if (new EtcFolder(home).exists()) {
             new TrustedPaths(base).checkHome(home, "--home");
         } else {
-            initialize(base, home, draft -> {});
-            System.err.println(
-                    "created " + home
-                            + " with the default configuration: its group is not protected ('consort create' sets up a protected one); see its etc folder");
+            initialize(base, home, draft -> {
+                if (GroupSecret.isLeftOpen(draft)) {
+                    new GroupSecret(base, home).protect(draft);
+                }
+            });
+            System.err.println("created " + home + " with the default configuration; see its etc folder");
         }
         try {
+            if (Files.isSameFile(base, home) && !hasRun(home) && GroupSecret.isLeftOpen(new EtcFolder(home))) {
+                protectDistribution(base);
+            }
             create(home);
             for (String name : PRIVATE) {
                 Path folder = home.resolve(name);
@@ -72,6 +80,24 @@ public final class HomeFolders {
             throw new IOException(
                     "cannot write to " + home + " (" + e.getMessage() + "): choose a home that you own with --home DIR",
                     e);
+        }
+    }
+
+    private static boolean hasRun(Path home) {
+        return Stream.of("log", "run", "cache").map(home::resolve).anyMatch(Files::exists);
+    }
+
+    /** Encrypts the group of a distribution that is its own home. The group's file is replaced in one step. */
+    private static void protectDistribution(Path base) throws IOException {
+        Path draft = Files.createTempDirectory(base, ".create");
+        try {
+            Path group = Path.of("etc", GroupSecret.GROUP + ".cfg");
+            Files.createDirectory(draft.resolve("etc"));
+            copy(base.resolve(group), draft.resolve(group));
+            new GroupSecret(base, base).protect(new EtcFolder(draft));
+            Files.move(draft.resolve(group), base.resolve(group), StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            delete(draft);
         }
     }
 
