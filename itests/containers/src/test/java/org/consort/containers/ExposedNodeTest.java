@@ -10,6 +10,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.Node;
@@ -72,6 +73,19 @@ class ExposedNodeTest {
     }
 
     @Test
+    void node_that_keeps_no_files_does_not_move_to_an_exposed_transport() {
+        try (Node node = open("a", "127.0.0.1", 0)) {
+            Group group = node.join(GROUP);
+            group.joined().join();
+
+            var move = group.admin().changeStack(group.stack().over("exposed"));
+
+            String why = assertThrows(CompletionException.class, move::join).getMessage();
+            assertTrue(why.contains("must remember its group"), why);
+        }
+    }
+
+    @Test
     void first_seed_bootstraps_a_durable_group_only_when_most_seeds_have_answered() throws Exception {
         List<Integer> ports = List.of(TestHome.freePort(), TestHome.freePort(), TestHome.freePort());
         GroupSettings durable = GROUP.with("quorum.storage", "durable")
@@ -92,7 +106,11 @@ class ExposedNodeTest {
                 NodeSettings.named(name)
                         .with("tcp", "bind", bind)
                         .with("tcp", "advertised", "127.0.0.1")
-                        .with("tcp", "port", String.valueOf(port)),
+                        .with("tcp", "port", String.valueOf(port))
+                        .with("exposed", "type", "tcp")
+                        .with("exposed", "bind", ALL)
+                        .with("exposed", "advertised", "127.0.0.1")
+                        .with("exposed", "port", "0"),
                 new HostModules(
                         List.of(new TcpTransportFactory()),
                         List.of(new QuorumFactory()),

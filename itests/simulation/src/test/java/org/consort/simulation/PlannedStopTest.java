@@ -142,6 +142,18 @@ class PlannedStopTest {
     }
 
     @Test
+    void last_member_keeps_its_state_if_a_first_seed_without_files_has_created_another_group() {
+        stop("a", "b", "c");
+        cluster.machine("a").moveLogAway();
+        cluster.startAll("a");
+
+        Group c = cluster.start("c");
+        cluster.await("c refuses", () -> c.state() == Group.State.LEFT);
+        assertTrue(c.stateDetail().contains("another group with that name runs at a"), c.stateDetail());
+        assertEquals(2, savedFiles("c").size());
+    }
+
+    @Test
     void stop_on_a_full_disk_fails_at_once_and_saves_the_state_when_there_is_room() {
         stop("b", "c");
         cluster.machine("a").fillDisk(true);

@@ -130,12 +130,12 @@ record CheckedNode(
     }
 
     /**
-     * Whether the node has a log of this group on disk. Such a node waits for other nodes with logs instead of
-     * bootstrapping the group.
+     * Whether the node has a log, a saved state or a backup of this group on disk. Such a node does not depend on the
+     * first seed.
      */
-    boolean hasLog(Group group) {
+    boolean hasState(Group group) {
         String[] files =
-                home.resolve("data/log-" + group.name()).toFile().list((folder, name) -> name.endsWith(".snapshot"));
+                home.resolve("data/log-" + group.name()).toFile().list((folder, name) -> name.matches(".*\\.snapshot|saved-.*|backup"));
         return files != null && files.length > 0;
     }
 

@@ -144,7 +144,7 @@ final class NetworkChecks {
                 && group.hasFixedSeeds()
                 && alone
                 && !first
-                && !node.hasLog(group)
+                && !node.hasState(group)
                 && !"always".equalsIgnoreCase(group.settings().get("bootstrap"))) {
             found.add(new Finding(
                     "no other node of group '" + group.name()

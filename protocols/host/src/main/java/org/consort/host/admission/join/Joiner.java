@@ -228,7 +228,7 @@ public final class Joiner {
         retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
         if (context.notes().hasBackup() && !recovery.hasLog()) {
             backup.refuseToJoin(by);
-        } else {
+        } else if (!retainedRestart.refusesToJoin(by, response.copy())) {
             if (recovery.hasLog()) {
                 // This node has a log on disk, but the group has since changed to an in-memory stack.
                 recovery.beginTransfer();

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Force;
+import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
@@ -14,6 +15,7 @@ import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.admission.copies.CrashReports;
 import org.consort.host.admission.discovery.GroupSearch;
+import org.consort.host.admission.policy.RecoveryPolicy;
 import org.consort.host.admission.policy.RecoveryPolicy.Action;
 import org.consort.host.base.metrics.ForceAdvice;
 import org.consort.host.base.wire.StateCopy;
@@ -116,6 +118,22 @@ final class RetainedStateRestart {
     }
 
     /**
+     * Ends this member, and returns true, if it has saved its state as the group's last member, and meets a group that
+     * was not forced. That can only be another group, for example of a first seed that has lost its disk.
+     */
+    boolean refusesToJoin(MemberId sponsor, StateCopy running) {
+        if (retained.saved().isEmpty()
+                || !retained.others().isEmpty()
+                || RecoveryPolicy.isSuperseded(retained.describe(), running)
+                || context.settings().policy() == View.Policy.LAST_SURVIVOR) {
+            return false;
+        }
+        fail("this node was the last member, but another group with that name runs at " + sponsor.name()
+                + ". To replace that group with this state, restore the file saved-*.backup as docs/operations/backup.md says");
+        return true;
+    }
+
+    /**
      * Starts restoring the retained state, in order to continue the group with it. Called when no other node is in the
      * group and no node has retained newer state.
      */
@@ -144,7 +162,7 @@ final class RetainedStateRestart {
         retained.makeRoom();
         models.restore(retained::restore, this::restored, e -> {
             if (retained.saved().isPresent()) {
-                fail(e);
+                fail(e.toString());
                 return;
             }
             retained.abandon();
@@ -152,9 +170,9 @@ final class RetainedStateRestart {
         });
     }
 
-    private void fail(Throwable cause) {
+    private void fail(String cause) {
         String why = "the state that this node has saved in " + context.disk().where() + " can't be used: " + cause
-                + ". Correct that, or drop the state with 'consort stop --drop-state'";
+                + ". To join without this state, run 'consort stop --drop-state' here, or delete the files saved-*";
         LOG.error("CONSORT-H427 group={} {}", context.name(), why);
         context.finish(End.FAILED, why);
     }
@@ -248,7 +266,7 @@ final class RetainedStateRestart {
                     }
                 });
             } catch (IOException e) {
-                context.execute(() -> fail(e));
+                context.execute(() -> fail(e.toString()));
             }
         });
     }

@@ -13,6 +13,7 @@ import org.consort.Outcome;
 import org.consort.View;
 import org.consort.host.base.network.NetworkPath;
 import org.consort.host.base.wire.StackEntry;
+import org.consort.host.durable.recovery.TransportRedirect;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.epochs.StackVote;
 import org.consort.host.kernel.membership.Membership;
@@ -110,7 +111,7 @@ final class TransportMigration {
 
     private void find(long proposal, String name) {
         try {
-            Transport transport = context.modules().transport(name);
+            Transport transport = TransportRedirect.openOther(context, name);
             context.execute(() -> {
                 if (token == proposal) {
                     found = Optional.of(transport);

@@ -51,10 +51,24 @@ public final class TransportRedirect {
         }
     }
 
+    /**
+     * Opens a transport that the group was not configured with at this node. May block.
+     *
+     * @throws RuntimeException if the transport can't be opened, or the group must not use it here
+     */
+    public static Transport openOther(MemberContext context, String name) {
+        Transport transport = context.modules().transport(name);
+        if (transport.isExposed() && !context.environment().keepsFiles()) {
+            throw new IllegalStateException("other machines can reach it, so this node must remember its group:"
+                    + " set NodeSettings.data or consort.data, or make it the group's configured transport");
+        }
+        return transport;
+    }
+
     /** Opens the transport, and reports the result to the group's thread. Runs on a worker thread. */
     private void open(String transport, String why) {
         try {
-            context.modules().transport(transport);
+            openOther(context, transport);
             context.execute(() -> opened(transport, why));
         } catch (RuntimeException e) {
             LOG.warn(
