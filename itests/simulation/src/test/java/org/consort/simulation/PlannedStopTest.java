@@ -174,6 +174,22 @@ class PlannedStopTest {
         assertEquals(List.of("old"), cluster.history("a").entries);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stop_fails_and_rescues_the_other_models_if_one_model_cannot_write_its_state(boolean failsAtOnce) {
+        stop("b", "c");
+        cluster.history("a").lacksClass = failsAtOnce;
+        cluster.history("a").isUnreadable = true;
+        Group a = cluster.group("a");
+
+        CompletableFuture<Void> left = a.leave();
+        cluster.run(1_000);
+
+        assertThrows(CompletionException.class, () -> left.getNow(null));
+        assertEquals(1, a.status().rescueFiles().size());
+        assertEquals(Map.of(), savedFiles("a"));
+    }
+
     @Test
     void dropped_state_is_not_saved() {
         stop("b", "c");

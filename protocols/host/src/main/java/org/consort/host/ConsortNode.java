@@ -457,6 +457,12 @@ public final class ConsortNode implements Node {
         return ((HostedGroup) group).leave(MemberEnd.Request.DROP);
     }
 
+    /** Returns true if this node has kept a state of a group in memory for its next join, in memory or on disk. */
+    public boolean hasKeptState(String group) {
+        return environment.suspendedGroups().containsKey(group)
+                || SavedFiles.existIn(environment.dataDirectory().path().resolve("log-" + group));
+    }
+
     /** Deletes the state that this node has kept, in memory or on disk, of a group in memory that it has left. */
     public void dropKeptState(String group) throws IOException {
         environment.suspendedGroups().remove(group);

@@ -333,15 +333,17 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
      */
     private CompletableFuture<Void> saveState() {
         boolean isStopping = request() == Request.STOP;
-        Optional<RetainedState.Kept> kept = (isStopping || request() == Request.SUSPEND)
-                        && groupContext.environment().keepsFiles()
-                ? retained.keep()
-                : Optional.empty();
-        StateSaver.Progress progress = kept.map(
-                        state -> StateSaver.save(groupContext, state, isStopping ? RESCUE_NANOS : 0))
-                .orElse(StateSaver.Progress.NONE);
-        (isStopping ? progress : StateSaver.Progress.NONE).forwardTo(saving);
-        return progress.ended().exceptionally(isReported -> null);
+        StateSaver.Progress progress = StateSaver.Progress.NONE;
+        if (isStopping) {
+            progress = StateSaver.save(groupContext, retained, RESCUE_NANOS, rescue::saveRetained);
+        }
+        progress.forwardTo(saving);
+        if (request() == Request.SUSPEND && groupContext.environment().keepsFiles()) {
+            // The next node in this process takes over a copy that can't be saved.
+            progress = StateSaver.save(groupContext, retained, 0, incomplete -> {});
+        }
+        return progress.ended()
+                .exceptionallyCompose(isReported -> isStopping ? rescue.written() : StateSaver.Progress.NONE.ended());
     }
 
     /** Returns the progress of saving the state at a stop. */

@@ -120,7 +120,7 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
             close("because another configuration replaces this one", node::keep);
             node.modules().notifyListeners();
         } else if (joined().filter(NodeComponent::holdsState).isPresent()
-                || inEffect.isPresent() && node.suspendedGroups.containsKey(name())) {
+                || inEffect.isPresent() && node.hasKeptState(name())) {
             node.orphans.put(name(), this);
         } else {
             drop();

@@ -61,9 +61,6 @@ public final class NodeComponent {
      */
     final Map<ConfiguredGroup, String> claims = new ConcurrentHashMap<>();
 
-    /** The saved states of suspended groups; see {@link JvmEnvironment#suspendedGroups}. */
-    final Map<String, List<?>> suspendedGroups;
-
     final Path data;
     final ServicePublisher publisher;
     private final ConsortNode node;
@@ -81,9 +78,8 @@ public final class NodeComponent {
     public NodeComponent(BundleContext bundles, @Reference NodeConfiguration.Accepted configuration) {
         this.bundles = bundles;
         this.data = configuration.data;
-        this.suspendedGroups = suspendedGroups(bundles);
         NodeSettings settings = configuration.settings;
-        JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, suspendedGroups);
+        JvmEnvironment environment = new JvmEnvironment(settings.name(), configuration.data, suspendedGroups(bundles));
         this.node = ConsortNode.open(settings, modules, environment);
         configuration.isNodeNeeded = () -> node.groups().stream().anyMatch(NodeComponent::holdsState);
         this.publisher = new ServicePublisher(bundles, modules::notifyListeners);
@@ -227,6 +223,11 @@ public final class NodeComponent {
         } else {
             GroupDeparture.suspend(group);
         }
+    }
+
+    /** See {@link ConsortNode#hasKeptState}. */
+    boolean hasKeptState(String group) {
+        return node.hasKeptState(group);
     }
 
     /** See {@link ConsortNode#dropKeptState}. */

@@ -97,6 +97,7 @@ public final class RetainedState {
     private boolean wasSuspended;
     private boolean isHandedOver;
     private volatile boolean hasReadFiles;
+    private volatile String failure = "";
 
     /** @param rescue writes a copy of the group's state to a rescue file */
     public RetainedState(GroupContext groupContext, Consumer<LocalSnapshot> rescue) {
@@ -260,6 +261,7 @@ public final class RetainedState {
     private synchronized void failed(@Nullable LocalSnapshot lost, String why) {
         if (lost == copy) {
             if (index != 0 && !isEmpty && !isResumed) {
+                failure = why;
                 save();
             }
             isSpare = false;
@@ -391,6 +393,11 @@ public final class RetainedState {
                     same.retain();
                     return new Kept(same, notes(), isHandedOver);
                 });
+    }
+
+    /** Returns why this node could not retain its last state, or empty if it could. May be called from any thread. */
+    public Optional<String> failure() {
+        return Optional.of(failure).filter(why -> !why.isEmpty());
     }
 
     private byte[] notes() {
@@ -652,6 +659,7 @@ public final class RetainedState {
     private synchronized void close() {
         LocalSnapshot old = copy;
         copy = null;
+        failure = "";
         isSpare = false;
         position = LogPosition.NONE;
         isResumed = false;

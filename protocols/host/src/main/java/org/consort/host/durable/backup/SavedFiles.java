@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.durable.storage.FileFormat;
 import org.consort.host.durable.storage.SnapshotFile;
@@ -47,6 +49,13 @@ public record SavedFiles(Disk disk, String name) {
                 .filter(file -> file.endsWith(STATE))
                 .map(file -> new SavedFiles(disk, file.substring(0, file.length() - STATE.length())))
                 .toList();
+    }
+
+    /** Returns true if a folder has a saved state. Unlike {@link #list}, it works while a node uses the folder. */
+    public static boolean existIn(Path folder) {
+        return Stream.ofNullable(folder.toFile().list())
+                .flatMap(Stream::of)
+                .anyMatch(file -> file.startsWith(PREFIX) && file.endsWith(STATE));
     }
 
     /** Deletes all saved states on the disk, and returns true if there was one. */

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consort.host.base.runtime.Spool;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.retained.LocalSnapshot;
@@ -65,15 +66,32 @@ public final class StateSaver {
     }
 
     /**
-     * Starts saving a copy, and closes the copy afterwards. May be called from any thread.
+     * Starts saving the retained state, if there is one. May be called from any thread.
      *
      * @param patienceNanos for how long a failed write is repeated. Other members are not relied on, because they may
      *     be stopping too
+     * @param rescue receives the copy if some model can't write its state
      */
-    public static Progress save(GroupContext groupContext, RetainedState.Kept kept, long patienceNanos) {
-        StateSaver saver = new StateSaver(groupContext, kept, patienceNanos);
-        groupContext.executors().transfer().execute(saver::attempt);
+    public static Progress save(GroupContext groupContext, RetainedState retained, long patienceNanos, Consumer<LocalSnapshot> rescue) {
+        Optional<RetainedState.Kept> kept = retained.keep();
+        if (kept.isEmpty()) {
+            return retained.failure().map(why -> unretained(groupContext, why)).orElse(Progress.NONE);
+        }
+        StateSaver saver = new StateSaver(groupContext, kept.get(), patienceNanos);
+        LocalSnapshot copy = kept.get().copy();
+        groupContext.executors().transfer().execute(() -> {
+            if (!copy.isComplete()) {
+                rescue.accept(copy);
+            }
+            saver.attempt();
+        });
         return saver.progress;
+    }
+
+    private static Progress unretained(GroupContext groupContext, String why) {
+        UncheckedIOException failure = describe(groupContext, new IOException(why), false);
+        LOG.error("CONSORT-H425 {}", failure.getMessage());
+        return new Progress(CompletableFuture.failedFuture(failure), CompletableFuture.failedFuture(failure));
     }
 
     private void attempt() {
@@ -89,7 +107,7 @@ public final class StateSaver {
         } catch (IOException | RuntimeException | Error e) {
             boolean triesAgain =
                     kept.copy().isComplete() && groupContext.environment().nanoTime() - giveUpNanos < 0;
-            UncheckedIOException failure = describe(e, triesAgain);
+            UncheckedIOException failure = describe(groupContext, e, triesAgain);
             if (progress.tried().completeExceptionally(failure) || !triesAgain) {
                 LOG.error("CONSORT-H425 {}", failure.getMessage());
             }
@@ -118,12 +136,12 @@ public final class StateSaver {
         }
     }
 
-    private UncheckedIOException describe(Throwable cause, boolean triesAgain) {
+    private static UncheckedIOException describe(GroupContext groupContext, Throwable cause, boolean triesAgain) {
         String outlook = triesAgain
                 ? "It may be the only copy, so the node tries again for some minutes: free some space"
                 : "The node has given up";
         return new UncheckedIOException(
-                "the state of group " + group + " can't be saved in "
+                "the state of group " + groupContext.requestedSettings().name() + " can't be saved in "
                         + groupContext.disk().where() + ": " + cause.getMessage() + ". " + outlook,
                 cause instanceof IOException known ? known : new IOException(cause));
     }
