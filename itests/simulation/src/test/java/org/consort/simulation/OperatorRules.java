@@ -307,7 +307,10 @@ final class OperatorRules {
         }
         required.retainAll(acknowledged);
         for (SimMachine member : members) {
-            member.group().orElseThrow().status().rescueFiles().forEach(file -> required.removeAll(rescued(file)));
+            // The status lists a dismissed file for up to two more seconds.
+            member.group().orElseThrow().status().rescueFiles().stream()
+                    .filter(Files::exists)
+                    .forEach(file -> required.removeAll(rescued(file)));
         }
         required.addAll(promised);
         for (SimMachine member : members) {
