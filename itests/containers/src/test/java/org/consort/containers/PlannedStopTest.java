@@ -54,7 +54,7 @@ class PlannedStopTest {
         ProcessHandle process = ContainerProcess.in(home.folder()).orElseThrow();
         home.signal("TERM");
         Await.until("the failure", () -> home.log().contains("CONSORT-H425"), home::log);
-        home.run("stop").expect(1).prints("exits when it has saved the state");
+        home.run("stop", "--force").expect(1).prints("exits when it has saved the state");
 
         Files.delete(log);
         Await.until("the exit", () -> !ContainerProcess.isAlive(process.pid()), home::log);

@@ -824,7 +824,8 @@ final class OperatorRun {
 
     /** Follows the advice of a node that creates no empty group, if faults may have destroyed the state. */
     private void dismissRescueFiles() {
-        if (roster.stream().anyMatch(RescueFiles::awaitsOperator)) {
+        if (roster.stream().anyMatch(RescueFiles::awaitsOperator)
+                && !RescueFiles.of(roster).isEmpty()) {
             tell("the rescue files are dismissed");
             rules.dismiss(roster);
         }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import org.consort.Force;
 import org.consort.Group;
 import org.consort.ProtocolStack;
 import org.consort.View;
@@ -141,16 +142,62 @@ class PlannedStopTest {
         assertEquals(1, cluster.group("c").status().rescueFiles().size());
     }
 
-    @Test
-    void last_member_keeps_its_state_if_a_first_seed_without_files_has_created_another_group() {
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "c"})
+    void node_keeps_its_state_if_a_first_seed_without_files_has_created_another_group(String name) {
         stop("a", "b", "c");
         cluster.machine("a").moveLogAway();
         cluster.startAll("a");
 
-        Group c = cluster.start("c");
-        cluster.await("c refuses", () -> c.state() == Group.State.LEFT);
-        assertTrue(c.stateDetail().contains("another group with that name runs at a"), c.stateDetail());
-        assertEquals(2, savedFiles("c").size());
+        Group group = cluster.start(name);
+        cluster.await("the refusal", () -> group.state() == Group.State.LEFT);
+
+        assertTrue(group.stateDetail().contains("has begun without this state"), group.stateDetail());
+        assertEquals(2, savedFiles(name).size());
+    }
+
+    @Test
+    void outdated_node_joins_the_group_that_its_former_members_have_created_after_their_crash() {
+        stop("c");
+        cluster.kill("a");
+        cluster.kill("b");
+        cluster.startAll("a", "b");
+
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+
+        assertEquals(List.of(), cluster.history("c").entries);
+    }
+
+    @Test
+    void newer_state_does_not_yield_to_a_group_that_has_continued_from_an_old_copy_of_a_disk() {
+        stop("a", "b", "c");
+        cluster.machine("copy").copyDisk(cluster.machine("c"));
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "new");
+        stop("a", "b", "c");
+        cluster.machine("c").copyDisk(cluster.machine("copy"));
+        cluster.startAll("c");
+
+        Group b = cluster.start("b");
+        cluster.await("the refusal", () -> b.state() == Group.State.LEFT);
+
+        assertTrue(b.stateDetail().contains("has begun without this state"), b.stateDetail());
+    }
+
+    @Test
+    void renamed_node_joins_a_running_group_but_continues_only_if_it_is_forced() {
+        stop("c");
+        cluster.start("gamma", "c");
+        cluster.awaitTogether("a", "b", "c");
+        stop("b", "c", "a");
+
+        Group renamed = cluster.start("alpha", "a");
+        cluster.await("the reason", () -> renamed.stateDetail().contains("belongs to the node 'a'"));
+        renamed.admin().changeStack(cluster.stack(), Force.IF_BLOCKED);
+        cluster.awaitTogether("a");
+
+        assertEquals(List.of("old"), cluster.history("a").entries);
     }
 
     @Test
@@ -240,6 +287,19 @@ class PlannedStopTest {
         cluster.startAll("a", "b", "c");
 
         assertEquals(List.of("old"), cluster.history("a").entries);
+    }
+
+    @Test
+    void node_that_is_configured_to_be_durable_warns_if_it_joins_a_group_in_memory() {
+        stop("c");
+        cluster.settings = cluster.settings.protocol("quorum").with("quorum.storage", "durable");
+
+        String log = CapturedLog.of(() -> {
+            cluster.start("c");
+            cluster.awaitTogether("a", "b", "c");
+        });
+
+        assertTrue(log.contains("CONSORT-H128"), log);
     }
 
     @Test

@@ -19,6 +19,11 @@ class StopSchedulesTest {
     }
 
     @Test
+    void joiner_that_stops_while_it_is_admitted_does_not_outdate_the_saved_states() {
+        StopRun.run(808, Flaw.NONE);
+    }
+
+    @Test
     void orderly_stops_lose_nothing_and_no_outdated_state_comes_back_with_fresh_seeds() {
         Seeds.fresh("StopSchedulesTest", 15).forEach(seed -> StopRun.run(seed, Flaw.NONE));
     }

@@ -249,7 +249,7 @@ class TlsAttackTest {
                 accepted.getInputStream().readNBytes(HandshakeFraming.HEADER_BYTES);
                 accepted.getOutputStream()
                         .write(HandshakeResponse.accepted(B, List.of()).encode(WireFormat.HANDSHAKE, Optional.empty()));
-                explanations.until("refused mallory?ERROR forged] DENIED");
+                explanations.until("refused mallory\\nERROR forged] DENIED");
             }
         }
     }

@@ -40,6 +40,7 @@ import org.consort.host.durable.backup.OfflineLog;
 import org.consort.host.durable.backup.OfflineModel;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.backup.SavedState;
+import org.consort.host.durable.storage.LastViewFile;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.durable.storage.LogOwner;
 import org.consort.host.durable.storage.SnapshotFile;
@@ -47,6 +48,7 @@ import org.consort.internal.Daemons;
 import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
+import org.consort.launcher.client.TrustedPaths;
 
 /** Implements {@code consort backup}, {@code restore} and {@code log}. See {@code docs/operations/backup.md}. */
 public final class BackupCommands {
@@ -125,10 +127,12 @@ public final class BackupCommands {
         PrivateDirectory.create(log);
         // Listing the files also locks the directory, so that no node can use it during the restore.
         try (Disk disk = new JvmDisk(log)) {
-            if (!disk.names().stream().allMatch("lock"::equals)) {
+            if (!disk.names().stream().allMatch(name -> name.equals("lock") || LastViewFile.isOwn(name))) {
                 throw new IOException(log + " is not empty, so nothing was restored: move the directory away first");
             }
             SavedState saved = create(log.resolve(LogFiles.BACKUP), to -> Files.copy(file, to));
+            // The restored group is a new one, and must not wait for the members of the old one.
+            new LastViewFile(disk).delete();
             forceName(log);
             out.println("restored " + describe(saved) + " to " + log);
             printLabel(saved, out);
@@ -140,6 +144,8 @@ public final class BackupCommands {
     }
 
     private Path logInHome(String group) throws IOException {
+        // Otherwise root would leave files in another user's home that the container can't open.
+        new TrustedPaths(ContainerHome.fromSystemProperties().base()).checkHome(home, "--home");
         Path data = dataDirectory(home);
         if (ContainerProcess.in(home).isPresent()) {
             throw new IOException("the node in " + home + " is running, so nothing was restored: stop all nodes first");

@@ -204,6 +204,9 @@ class BackupCommandsTest {
             assertFalse(Files.exists(log("new")));
         }
         assertContains("not empty", run(1, "restore", file, "--to", log("old")));
+        Path view = Files.createFile(Files.createDirectories(log("crashed")).resolve("view-0000000000000000"));
+        run(0, "restore", file, "--to", log("crashed"));
+        assertFalse(Files.exists(view));
         assertContains("already exists", run(1, "log", "export", log("old"), "--to", file));
         assertArrayEquals(good, Files.readAllBytes(file));
 

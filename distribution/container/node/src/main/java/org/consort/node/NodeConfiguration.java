@@ -97,7 +97,7 @@ public final class NodeConfiguration {
             if (next.equals(deferred) || present.isNodeNeeded.getAsBoolean()) {
                 deferred = next;
                 throw new IllegalStateException(
-                        "the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time. A group in memory loses its state unless another member is active");
+                        "the node continues with its previous settings, because it holds the state of a group. To apply the change, restart the containers one at a time");
             }
             present.withdraw.run();
         }

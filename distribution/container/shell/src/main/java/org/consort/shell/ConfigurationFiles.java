@@ -20,8 +20,8 @@ final class ConfigurationFiles {
 
     /** Compares the files with the PIDs that Config Admin has. */
     static List<Problem> problems(BundleContext context, Path etc, List<String> pids) {
-        File[] files =
-                etc.toFile().listFiles((folder, name) -> name.startsWith("org.consort.") && name.endsWith(".cfg"));
+        File[] files = etc.toFile()
+                .listFiles((folder, name) -> name.matches("(?i)org\\.consort\\..*\\.(cfg|cfg\\.txt|conf|properties)"));
         if (files == null) {
             return List.of(new Problem("etc/ can't be read: check its owner and permissions", true));
         }
@@ -33,6 +33,9 @@ final class ConfigurationFiles {
 
     private static Optional<Problem> problem(BundleContext context, File file, List<String> pids) {
         String name = "etc/" + file.getName();
+        if (!name.endsWith(".cfg")) {
+            return Optional.of(new Problem(name + " is not read: its name must end with .cfg", true));
+        }
         try {
             Optional<String> mistake =
                     new ConfigurationFile(context, file.toPath()).text().mistake();

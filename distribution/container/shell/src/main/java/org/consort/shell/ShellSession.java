@@ -153,8 +153,13 @@ final class ShellSession implements Runnable {
      * line runs again, and must not repeat a second command that it contains or calls.
      */
     private boolean isSingleCommand(String line) {
+        return isConsortCommand(line, "\\w[^;|&(){}]*");
+    }
+
+    /** Returns true if the line begins with one of Consort's verbs, and its other words match the pattern. */
+    private boolean isConsortCommand(String line, String words) {
         String verbs = String.join("|", node.extensions().commands().verbs());
-        return line.matches("\\s*(consort:)?(" + verbs + ") +\\w[^;|&(){}]*");
+        return line.matches("\\s*(consort:)?(" + verbs + ") +" + words);
     }
 
     private int execute(CommandSession session, String line, PrintStream errors, User user) throws IOException {
@@ -162,6 +167,9 @@ final class ShellSession implements Runnable {
             return 0;
         }
         try {
+            if (isConsortCommand(line, ".*")) {
+                TypedWords.checkOperators(line);
+            }
             Object result = session.execute(line);
             if (result != null) {
                 session.getConsole()

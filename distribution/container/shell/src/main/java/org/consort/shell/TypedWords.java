@@ -32,7 +32,23 @@ final class TypedWords {
 
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{?(\\w+)}?");
 
+    /** An operator of the shell inside a word, as in a URL. */
+    private static final Pattern OPERATOR_IN_WORD = Pattern.compile("[^\\s&;<>|]([&;<>|]+)[^\\s&;<>|]");
+
     private TypedWords() {}
+
+    /**
+     * Checks a line that begins with one of Consort's commands, before the shell runs it. The shell would split a word
+     * at an operator, or empty the file that follows it, before the command sees any word.
+     *
+     * @throws CommandException if a word has an operator that is not in quotes
+     */
+    static void checkOperators(String line) {
+        Matcher operator = OPERATOR_IN_WORD.matcher(QUOTED_PART.matcher(line).replaceAll("q"));
+        if (operator.find()) {
+            throw changed("the shell takes " + operator.group(1) + " as an operator, also within a word");
+        }
+    }
 
     /**
      * Returns the arguments of the running command as text. Each must be a typed word without its enclosing quotes, or

@@ -53,6 +53,13 @@ class TypedWordsTest {
         assertEquals(List.of(text), run("put '" + text + "'"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"http://h/p?a=1&b=2", "abc;x=1", "a>notes", "a|b", "'a'&b"})
+    void operator_within_a_word_is_refused_before_the_shell_runs(String text) {
+        assertThrows(CommandException.class, () -> TypedWords.checkOperators("put " + text));
+        TypedWords.checkOperators("put \"" + text + "\"; put x | grep x");
+    }
+
     @Test
     void plain_words_quotes_and_defined_variables_are_accepted() throws Exception {
         assertEquals(

@@ -7,6 +7,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
+import org.consort.GroupSettings;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.base.metrics.Conditions;
@@ -64,6 +65,7 @@ final class StatusReporter implements MembershipListener {
     @Override
     public void joined(View view) {
         context.notes().wasWith(List.of());
+        warnIfNotDurable();
         // The voters are reported before the node becomes active, so that it never looks ready while it has no vote
         // yet.
         reportVoters();
@@ -85,6 +87,21 @@ final class StatusReporter implements MembershipListener {
         }
         policyDiffers.set(policyWarning);
         report();
+    }
+
+    /** A joiner adopts the group's stack, so a rolling restart with a new setting does not make the group durable. */
+    private void warnIfNotDurable() {
+        GroupSettings configured = context.group().requestedSettings();
+        String storage = configured.settings().getOrDefault(configured.protocol() + ".storage", "");
+        if (!context.status().hasJoined()
+                && storage.equalsIgnoreCase("durable")
+                && state.stack().isInMemory()) {
+            LOG.warn(
+                    "CONSORT-H128 group={} runs in memory, on \"{}\", although this node is configured to be durable."
+                            + " Change the group's stack",
+                    context.name(),
+                    state.namedStack());
+        }
     }
 
     /**

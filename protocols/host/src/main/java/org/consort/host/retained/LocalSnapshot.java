@@ -116,7 +116,7 @@ public final class LocalSnapshot {
     }
 
     /** Returns the saved copy that this snapshot reads, if it is {@linkplain #ofFiles in files}. */
-    Optional<SavedCopy> saved() {
+    public Optional<SavedCopy> saved() {
         return saved;
     }
 

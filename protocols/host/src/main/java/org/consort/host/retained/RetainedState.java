@@ -52,10 +52,10 @@ public final class RetainedState {
      * A copy for the next node, with one reference that its receiver has to close.
      *
      * @param notes what the next node needs to know about the copy
-     * @param isHandedOver whether the other members had agreed to continue without this node
+     * @param origin see {@link Lineage#origin}
      */
     @SuppressWarnings("ArrayRecordComponent") // An array component is safe, because instances are never compared.
-    public record Kept(LocalSnapshot copy, byte[] notes, boolean isHandedOver) {}
+    public record Kept(LocalSnapshot copy, byte[] notes, SavedCopy.Parting parting, long origin) {}
 
     private final GroupContext groupContext;
     private final Consumer<LocalSnapshot> rescue;
@@ -75,6 +75,7 @@ public final class RetainedState {
     private volatile String protocol = "";
     private long number;
     private long digest;
+    private long origin;
     private long next;
     private volatile Set<String> others = Set.of();
     private volatile String report = "";
@@ -95,7 +96,7 @@ public final class RetainedState {
     private volatile boolean isRescued;
 
     private boolean wasSuspended;
-    private boolean isHandedOver;
+    private SavedCopy.Parting parting = SavedCopy.Parting.UNKNOWN;
     private volatile boolean hasReadFiles;
     private volatile String failure = "";
 
@@ -224,10 +225,16 @@ public final class RetainedState {
         timeline = of.view().timeline();
         number = of.view().number();
         digest = of.lineage().digestAt(number);
+        origin = of.lineage().origin();
         next = nextTimeline;
         isEmpty = of.lineage().entries() == 0;
         others = Set.copyOf(of.otherNames());
-        isHandedOver = of.excluded().isPresent() && !of.isAlone();
+        parting = new SavedCopy.Parting(of.excluded().isPresent() && !of.isAlone(), List.of());
+    }
+
+    /** Records which members of the retained view have given up joining. Called after the state was retained. */
+    public void neverEntered(List<String> names) {
+        parting = new SavedCopy.Parting(parting.isHandedOver(), names);
     }
 
     private void take(GroupState of, boolean asSpare) {
@@ -391,7 +398,7 @@ public final class RetainedState {
                 .map(same -> {
                     same.spool();
                     same.retain();
-                    return new Kept(same, notes(), isHandedOver);
+                    return new Kept(same, notes(), parting, origin);
                 });
     }
 
@@ -531,6 +538,7 @@ public final class RetainedState {
                 notes.getList(Integer.MAX_VALUE, ByteReader::getLong),
                 notes.getList(Integer.MAX_VALUE, TailCodec::read));
         GroupSnapshot.Head head = kept.head();
+        origin = Lineage.UNKNOWN;
         index = head.lastIndex();
         epoch = head.epoch();
         protocol = head.stack().protocol();

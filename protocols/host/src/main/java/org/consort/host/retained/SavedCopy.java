@@ -11,7 +11,11 @@ import org.consort.Member;
 import org.consort.View;
 import org.consort.host.base.wire.CrashReport;
 import org.consort.host.base.wire.StateCopy;
+import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.Lineage;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.Timelines;
 
 /**
@@ -38,9 +42,29 @@ public final class SavedCopy {
         void read(InputStream snapshot) throws IOException;
     }
 
+    /**
+     * What a member knew about the other members of its view when it ended.
+     *
+     * @param isHandedOver whether they had agreed to continue without it
+     * @param neverEntered the names of those that had given up joining, and so have acknowledged nothing
+     */
+    public record Parting(boolean isHandedOver, List<String> neverEntered) {
+        /** For a copy whose notes are missing. */
+        public static final Parting UNKNOWN = new Parting(true, List.of());
+
+        public static Parting read(ByteReader in) {
+            return new Parting(in.getFlag(), ViewCodec.texts(in));
+        }
+
+        public void write(ByteWriter out) {
+            ViewCodec.texts(out.putFlag(isHandedOver), neverEntered);
+        }
+    }
+
     private final String self;
     private final GroupSnapshot.Head head;
-    private final boolean isHandedOver;
+    private final Parting parting;
+    private final long origin;
     private final long savedMillis;
     private final Files files;
 
@@ -50,18 +74,33 @@ public final class SavedCopy {
     /** True if some node has been in the group since the process that saved the copy has ended. */
     private boolean hasRunAgain;
 
+    /** True if a member of the copy's view has shown that it still has its record of that view, or of a later one. */
+    private boolean isRemembered;
+
     /**
-     * @param self this node's name
+     * @param self the name of the node that has saved the copy
      * @param head the head of the snapshot, with the stack on which this node would continue
-     * @param isHandedOver whether the other members had agreed to continue without this node
+     * @param origin the origin of the copy's lineage, or {@link Lineage#UNKNOWN}
      * @param savedMillis when the copy was saved, by this machine's clock
      */
-    public SavedCopy(String self, GroupSnapshot.Head head, boolean isHandedOver, long savedMillis, Files files) {
+    public SavedCopy(
+            String self, GroupSnapshot.Head head, Parting parting, long origin, long savedMillis, Files files) {
         this.self = self;
         this.head = head;
-        this.isHandedOver = isHandedOver;
+        this.parting = parting;
+        this.origin = origin;
         this.savedMillis = savedMillis;
         this.files = files;
+    }
+
+    /** Returns the name of the node that has saved the copy. */
+    public String owner() {
+        return self;
+    }
+
+    /** Returns when the copy was saved, by this machine's clock. */
+    public long savedMillis() {
+        return savedMillis;
     }
 
     public Files files() {
@@ -87,8 +126,11 @@ public final class SavedCopy {
                     : Timelines.startMillis(report.member().incarnation()) > savedMillis;
         } else if (report.member().succeeds(known.get().id())) {
             hasRunAgain = true;
-        } else if (report.member().equals(known.get().id()) && isBeyond(report)) {
-            continued.add(name);
+        } else if (report.member().equals(known.get().id())) {
+            isRemembered = true;
+            if (isBeyond(report)) {
+                continued.add(name);
+            }
         }
     }
 
@@ -111,15 +153,32 @@ public final class SavedCopy {
     public boolean isOutdated(Map<String, StateCopy> copies) {
         List<String> lost = head.view().members().stream()
                 .map(Member::name)
-                .filter(name -> !name.equals(self) && !isOfTimeline(copies.getOrDefault(name, StateCopy.NONE)))
+                .filter(name -> !name.equals(self) && !parting.neverEntered().contains(name))
+                .filter(name -> !isOfTimeline(copies.getOrDefault(name, StateCopy.NONE)))
                 .toList();
         return hasRunAgain
                 || 2 * lost.size() > head.view().size()
-                || lost.stream().anyMatch(name -> isHandedOver || continued.contains(name));
+                || lost.stream().anyMatch(name -> parting.isHandedOver() || continued.contains(name));
     }
 
     private boolean isOfTimeline(StateCopy other) {
         return other.exists() && other.timeline() == head.view().timeline();
+    }
+
+    /**
+     * Returns true if a running group has begun in ignorance of this copy, and so does not outdate it. It may have been
+     * bootstrapped by a first seed that has lost its disk, or have continued from an older copy.
+     */
+    public boolean isUnknownTo(StateCopy running) {
+        if (origin == Lineage.UNKNOWN || running.side().isEmpty()) {
+            return false;
+        } else if (running.side().get().origin() != origin) {
+            return !hasRunAgain && !isRemembered;
+        }
+        long timeline = head.view().timeline();
+        int byForces = Integer.compare(Timelines.forces(timeline), Timelines.forces(running.timeline()));
+        // A group that continues on a new timeline also begins a new epoch.
+        return byForces == 0 ? running.timeline() != timeline && running.epoch() <= head.epoch() : byForces > 0;
     }
 
     /** Returns true if the copy is outdated, whatever the nodes answer that have not answered yet. */

@@ -44,7 +44,7 @@ final class Help {
 
         upgrade ARCHIVE [--wait DURATION] [--force] [--home DIR]
         Replace this distribution by an archive or a folder, and restart the container
-        Your data and your files in etc and deploy are kept. --force upgrades even if that loses running work, or a state that can't be saved.
+        Your data and your files in etc and deploy are kept. --force upgrades even if that loses running work.
         If the distribution is a symbolic link, the new version goes next to the old one, and the link is switched.
         A container that was started with 'run' needs such a link. It keeps running: restart it with its service manager.
         Exit code 1: nothing has changed, 2: the new version is installed, but has not started within --wait (300s).

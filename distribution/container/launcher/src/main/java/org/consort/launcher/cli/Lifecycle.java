@@ -154,8 +154,8 @@ record Lifecycle(Path base, Path home) {
     /**
      * Stops the container gracefully.
      *
-     * @param force whether to kill a container that does not stop in time, or can't save its state
-     * @param drops whether the state is not needed, so that it is no failure if the container can't save it
+     * @param force whether to kill a container that does not stop in time
+     * @param drops whether the state is not needed, so that a container that can't save it is killed
      */
     void stop(boolean force, boolean drops) throws IOException {
         Optional<ProcessHandle> running = ContainerProcess.in(home);
@@ -172,13 +172,15 @@ record Lifecycle(Path base, Path home) {
         }
         HandOver.awaitEnd(List.of(home), () -> hasEnded.getAsBoolean() || saved.hasFailed(), STOP_TIMEOUT);
         boolean hasStopped = ContainerProcess.await(saved.hasFailed() ? NEXT_SAVE : Duration.ZERO, hasEnded);
-        if (!hasStopped && (force || drops && saved.hasFailed())) {
+        if (!hasStopped && (saved.hasFailed() ? drops : force)) {
             running.get().destroyForcibly();
             ContainerProcess.await(STOP_TIMEOUT, hasEnded);
             Files.deleteIfExists(home.resolve("run/consort.pid"));
             Files.deleteIfExists(new AdminSocket(home).file());
             System.out.println("killed pid " + pid
-                    + (saved.hasFailed() ? ": it can't save its state" : ": it did not stop within 20 s"));
+                    + (saved.hasFailed()
+                            ? ", and dropped the state that it could not save"
+                            : ": it did not stop within 20 s"));
         }
         if (!drops) {
             saved.check();

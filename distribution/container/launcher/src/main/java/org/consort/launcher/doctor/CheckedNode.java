@@ -134,8 +134,9 @@ record CheckedNode(
      * first seed.
      */
     boolean hasState(Group group) {
-        String[] files =
-                home.resolve("data/log-" + group.name()).toFile().list((folder, name) -> name.matches(".*\\.snapshot|saved-.*|backup"));
+        String[] files = home.resolve("data/log-" + group.name())
+                .toFile()
+                .list((folder, name) -> name.matches(".*\\.snapshot|saved-.*|backup"));
         return files != null && files.length > 0;
     }
 

@@ -648,6 +648,10 @@ public final class CrashReports implements MembershipListener {
     public void announceEnd(boolean agreed, boolean isHandedOver) {
         CrashReport last = isHandedOver ? report() : markIfRetained(report());
         end = Optional.of(last);
+        retained.neverEntered(peers.members().stream()
+                .filter(Peer::hasNeverEntered)
+                .map(peer -> peer.id.name())
+                .toList());
         // Passes the report on to the next incarnation. That incarnation would otherwise announce the report on disk,
         // which states that no state is retained.
         if (!agreed || last.isRetained()) {

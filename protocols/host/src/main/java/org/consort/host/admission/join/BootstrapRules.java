@@ -16,6 +16,10 @@ import org.consort.host.kernel.state.GroupState;
  * with a backup goes before the first seed. Runs on the group's thread.
  */
 final class BootstrapRules {
+    private static final String ADVICE =
+            ". Stop a node and run 'consort restore FILE' there, with the file that has the highest"
+                    + " index, or move the rescue files away to"
+                    + " begin with an empty group";
 
     private final MemberContext context;
     private final GroupState state;
@@ -75,21 +79,22 @@ final class BootstrapRules {
      * Returns the reason why this node must not bootstrap the group although no node has its state, if there is one.
      */
     Optional<String> obstacle() {
-        if (hasBackup()) {
-            return Optional.empty();
-        } else if (rescue.hasFiles()) {
+        return hasBackup() ? Optional.empty() : backups().or(this::missingMajority);
+    }
+
+    /** Returns the reason why no node creates an empty group, if some node has a backup or rescue files. */
+    Optional<String> backups() {
+        if (rescue.hasFiles()) {
             return Optional.of("this node creates no empty group, because it has rescue files: "
                     + context.environment().dataDirectory().path().resolve("rescue-" + context.name() + "-*.backup")
-                    + ". Restore one with 'consort restore FILE', or move them away to begin with an empty group");
+                    + ADVICE);
         }
         return new TreeMap<>(seeds.copies())
                 .entrySet().stream()
                         .filter(node -> node.getValue().hasBackup())
                         .findFirst()
                         .map(node -> "this node creates no empty group, because " + node.getKey()
-                                + " has a backup or rescue files. Restore one with 'consort restore FILE', or move"
-                                + " them away to begin with an empty group")
-                        .or(this::missingMajority);
+                                + " has a backup or rescue files" + ADVICE);
     }
 
     /**

@@ -381,6 +381,11 @@ public final class Joiner {
         Optional<String> obstacle = decision.action() == Action.BOOTSTRAP ? bootstrap.obstacle() : Optional.empty();
         if (retainedRestart.giveUpIfOutdated(decision.action())) {
             search.pause(nowNanos);
+        } else if (decision.action() == Action.CONTINUE
+                && retained.saved().isPresent()
+                && !search.isContactWaitOver(nowNanos)) {
+            // Nodes that start at the same time may have a newer state, for example after a force.
+            search.pause(nowNanos);
         } else if (decision.action() == Action.CONTINUE) {
             retainedRestart.restore();
         } else if (decision.action() != Action.BOOTSTRAP) {
@@ -460,7 +465,7 @@ public final class Joiner {
         } else if (why.isEmpty() && decision.action() == Action.WAIT) {
             why = context.settings().bootstrap() == Bootstrap.NEVER
                     ? "this node never bootstraps a group (bootstrap=never)"
-                    : search.seeds().bootstrapNode();
+                    : bootstrap.backups().orElseGet(search.seeds()::bootstrapNode);
         } else if (decision.action() == Action.WAIT && retained.index() > 0) {
             why += retainedRestart.adviceToForce();
         } else if (decision.action() == Action.WAIT && search.isContactWaitOver(nowNanos)) {

@@ -15,7 +15,6 @@ import org.consort.StackChangeResult;
 import org.consort.View;
 import org.consort.host.admission.copies.CrashReports;
 import org.consort.host.admission.discovery.GroupSearch;
-import org.consort.host.admission.policy.RecoveryPolicy;
 import org.consort.host.admission.policy.RecoveryPolicy.Action;
 import org.consort.host.base.metrics.ForceAdvice;
 import org.consort.host.base.wire.StateCopy;
@@ -118,18 +117,17 @@ final class RetainedStateRestart {
     }
 
     /**
-     * Ends this member, and returns true, if it has saved its state as the group's last member, and meets a group that
-     * was not forced. That can only be another group, for example of a first seed that has lost its disk.
+     * Ends this member, and returns true, if it has a saved state, and meets a group that has begun in ignorance of
+     * that state. Under {@code last-survivor}, the running group prevails anyway.
      */
     boolean refusesToJoin(MemberId sponsor, StateCopy running) {
-        if (retained.saved().isEmpty()
-                || !retained.others().isEmpty()
-                || RecoveryPolicy.isSuperseded(retained.describe(), running)
+        if (retained.saved().filter(saved -> saved.isUnknownTo(running)).isEmpty()
                 || context.settings().policy() == View.Policy.LAST_SURVIVOR) {
             return false;
         }
-        fail("this node was the last member, but another group with that name runs at " + sponsor.name()
-                + ". To replace that group with this state, restore the file saved-*.backup as docs/operations/backup.md says");
+        fail(
+                "a group with that name runs at " + sponsor.name() + ", and has begun without this state"
+                        + ". To replace that group with this state, restore the file saved-*.backup as docs/operations/backup.md says");
         return true;
     }
 
@@ -158,7 +156,19 @@ final class RetainedStateRestart {
             return;
         }
 
-        context.explain("restoring the state that this node retained before it started to rejoin, to continue with it");
+        Optional<String> formerName = retained.saved()
+                .map(SavedCopy::owner)
+                .filter(name -> forced.isEmpty() && !name.equals(context.self().name()));
+        if (formerName.isPresent()) {
+            // A home that was copied to several nodes would otherwise continue at each of them.
+            context.explain("no node is in the group, and this node's saved state belongs to the node '"
+                    + formerName.get()
+                    + "'. Restore that name, or continue under the new one: consort shell \"stack set "
+                    + context.name() + " " + retained.protocol() + " --force\"");
+            search.pause(context.now());
+            return;
+        }
+        context.explain("restoring the state that this node has kept, to continue the group with it");
         retained.makeRoom();
         models.restore(retained::restore, this::restored, e -> {
             if (retained.saved().isPresent()) {

@@ -24,6 +24,7 @@ import org.consort.host.base.wire.JoinResponse;
 import org.consort.host.base.wire.JoinResponse.Verdict;
 import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.LogPosition;
+import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.durable.recovery.Replicas;
 import org.consort.host.kernel.context.HostSettings;
@@ -122,6 +123,9 @@ public final class Sponsor implements MembershipListener {
         if (transfers.containsKey(from) && transfers.get(from).isCatchUp) {
             end(from);
         }
+        if (!context.isServing() || request.copy().kind() == StateCopy.Kind.RETAINED) {
+            crashReports.sendOwnReports(from, nowNanos);
+        }
         JoinResponse response = isElsewhere(request, path) ? redirectResponse() : response(request, nowNanos);
         boolean sent = peers.send(from, FrameKind.JOIN_RESPONSE, response.write(new ByteWriter()), nowNanos);
         if (!sent && unanswered.size() < UNANSWERED_LIMIT) {
@@ -158,7 +162,6 @@ public final class Sponsor implements MembershipListener {
                     .orElseGet(() -> respond(Verdict.CATCH_UP, ""));
         }
         if (!context.isServing()) {
-            crashReports.sendOwnReports(request.joiner().id(), nowNanos);
             return joiner.notInGroup(request);
         }
         MemberId id = request.joiner().id();
@@ -234,7 +237,15 @@ public final class Sponsor implements MembershipListener {
 
     private JoinResponse respond(Verdict verdict, String why, long number, List<String> others) {
         return new JoinResponse(
-                verdict, why, state.mainPath().transport, state.memberAddresses(), number, others, state.describe());
+                verdict,
+                why,
+                state.mainPath().transport,
+                state.memberAddresses(),
+                number,
+                others,
+                verdict == Verdict.ACCEPTED
+                        ? state.describe().withOrigin(state.lineage().origin())
+                        : state.describe());
     }
 
     private void accept(JoinRequest request, long nowNanos) {

@@ -66,6 +66,12 @@ public record StateCopy(
         return new StateCopy(kind, false, 0, 0, 1);
     }
 
+    /** Returns this description with a side that has only the origin of the group's history. */
+    public StateCopy withOrigin(long origin) {
+        return new StateCopy(
+                kind, isDurable, timeline, epoch, index, tail, Optional.of(new Side(origin, 0, 0, 0, 0, 0, 0)));
+    }
+
     /** See {@link #withBackup}. */
     public boolean hasBackup() {
         return !exists() && index != 0;

@@ -13,7 +13,11 @@ import java.util.stream.Stream;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.durable.storage.FileFormat;
 import org.consort.host.durable.storage.SnapshotFile;
+import org.consort.host.kernel.log.Lineage;
+import org.consort.host.retained.SavedCopy;
 import org.consort.internal.Digests;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 
 /**
  * The two files in which a node that stops saves the state of a group in memory. {@code saved-ID.backup} is a
@@ -29,7 +33,8 @@ public record SavedFiles(Disk disk, String name) {
     private static final String NOTES = ".notes";
     private static final String USED = ".used";
     private static final String UNFINISHED = ".part";
-    private static final FileFormat FORMAT = new FileFormat("Consort saved state 1\n");
+    private static final FileFormat FORMAT = new FileFormat("Consort saved state 2\n");
+    private static final FileFormat FORMAT_1 = new FileFormat("Consort saved state 1\n");
 
     /** Refers to the files that the member with this incarnation number writes. */
     static SavedFiles of(Disk disk, long incarnation) {
@@ -117,20 +122,37 @@ public record SavedFiles(Disk disk, String name) {
         return BackupFile.read(disk, name + STATE);
     }
 
-    /** Reads the notes, or returns empty if the state was used, or if its process was killed before it wrote them. */
-    Optional<byte[]> readNotes() throws IOException {
+    /**
+     * Reads the notes, or returns empty if the state was used, or if its process was killed before it wrote them.
+     *
+     * @param self the name of this node
+     */
+    Optional<byte[]> readNotes(String self) throws IOException {
         if (disk.isMissing(name + NOTES)) {
             return Optional.empty();
         }
         try (InputStream in = disk.open(name + NOTES)) {
-            boolean hasFormat = FORMAT.matches(name + NOTES, in.readNBytes(FORMAT.bytes().length));
+            byte[] start = in.readNBytes(FORMAT.bytes().length);
+            boolean isFormat1 = Arrays.equals(start, FORMAT_1.bytes());
+            boolean hasFormat = isFormat1 || FORMAT.matches(name + NOTES, start);
             byte[] digest = in.readNBytes(Digests.sha256().getDigestLength());
             byte[] notes = in.readAllBytes();
             if (!hasFormat || !Arrays.equals(digest, Digests.sha256().digest(notes))) {
                 throw new IOException(name + NOTES + " is damaged");
             }
-            return Optional.of(notes);
+            return Optional.of(isFormat1 ? migrate(notes, self) : notes);
         }
+    }
+
+    /** Format 1 begins with only one flag, where format 2 has the owner, the parting and the origin. */
+    private static byte[] migrate(byte[] notes, String owner) {
+        ByteWriter out = new ByteWriter().putText(owner);
+        new SavedCopy.Parting(ByteReader.of(notes).getFlag(), List.of()).write(out);
+        byte[] head = out.putLong(Lineage.UNKNOWN).toBytes();
+        return ByteBuffer.allocate(head.length + notes.length - 1)
+                .put(head)
+                .put(notes, 1, notes.length - 1)
+                .array();
     }
 
     /** Marks the state as used or unused. Needs no disk space. */

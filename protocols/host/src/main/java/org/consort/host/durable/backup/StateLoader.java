@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.consort.host.durable.storage.CorruptLogException;
 import org.consort.host.kernel.context.GroupContext;
+import org.consort.host.kernel.log.Lineage;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
 import org.consort.host.retained.SavedCopy;
@@ -51,11 +52,12 @@ public final class StateLoader {
     public void passTo(RetainedState retained) {
         for (Found each : found) {
             boolean isNewest = each == found.get(found.size() - 1);
-            Optional<ByteReader> notes = each.notes.filter(any -> isNewest).map(ByteReader::of);
+            Optional<ByteReader> notes = each.notes.filter(any -> isNewest);
             SavedCopy saved = new SavedCopy(
-                    groupContext.status().self().name(),
+                    notes.map(ByteReader::getText).orElse(""),
                     each.state.head().withStack(groupContext.status().stack()),
-                    notes.map(ByteReader::getFlag).orElse(true),
+                    notes.map(SavedCopy.Parting::read).orElse(SavedCopy.Parting.UNKNOWN),
+                    notes.map(ByteReader::getLong).orElse(Lineage.UNKNOWN),
                     each.state.label().orElseThrow().time().toEpochMilli(),
                     each);
             Optional<byte[]> ofRetained = notes.map(in -> in.getBytes(Integer.MAX_VALUE));
@@ -67,12 +69,12 @@ public final class StateLoader {
     private final class Found implements SavedCopy.Files {
         private final SavedFiles files;
         private final SavedState state;
-        private final Optional<byte[]> notes;
+        private final Optional<ByteReader> notes;
 
         Found(SavedFiles files) throws IOException {
             this.files = files;
             this.state = files.readState();
-            this.notes = files.readNotes();
+            this.notes = files.readNotes(groupContext.status().self().name()).map(ByteReader::of);
         }
 
         @Override

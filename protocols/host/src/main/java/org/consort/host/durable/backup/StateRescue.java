@@ -25,6 +25,7 @@ import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
+import org.consort.host.retained.SavedCopy;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.protocol.Block;
@@ -281,7 +282,10 @@ public final class StateRescue {
     private Path write(LocalSnapshot copy, Map<String, Spool> models, List<String> incomplete) throws IOException {
         GroupSnapshot.Head head = copy.head();
         BackupLabel label = BackupLabel.lackingModels(
-                Instant.ofEpochMilli(groupContext.environment().wallClockMillis()), incomplete);
+                Instant.ofEpochMilli(copy.saved()
+                        .map(SavedCopy::savedMillis)
+                        .orElseGet(groupContext.environment()::wallClockMillis)),
+                incomplete);
         String suffix = label.isPartial() ? ".partial" : "";
         Path directory = groupContext.environment().dataDirectory().path();
         String name =

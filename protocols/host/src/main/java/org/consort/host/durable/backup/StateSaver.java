@@ -72,7 +72,8 @@ public final class StateSaver {
      *     be stopping too
      * @param rescue receives the copy if some model can't write its state
      */
-    public static Progress save(GroupContext groupContext, RetainedState retained, long patienceNanos, Consumer<LocalSnapshot> rescue) {
+    public static Progress save(
+            GroupContext groupContext, RetainedState retained, long patienceNanos, Consumer<LocalSnapshot> rescue) {
         Optional<RetainedState.Kept> kept = retained.keep();
         if (kept.isEmpty()) {
             return retained.failure().map(why -> unretained(groupContext, why)).orElse(Progress.NONE);
@@ -164,7 +165,9 @@ public final class StateSaver {
             }
             files.writeState(group, label, out -> copy.writeTo(models, out));
         }
-        ByteWriter notes = new ByteWriter().putFlag(kept.isHandedOver()).putBytes(kept.notes());
+        ByteWriter notes = new ByteWriter().putText(groupContext.status().self().name());
+        kept.parting().write(notes);
+        notes.putLong(kept.origin()).putBytes(kept.notes());
         files.writeNotes(copy.writeStandIns(notes).toBytes());
     }
 }

@@ -116,6 +116,11 @@ public final class LastViewFile {
         }
     }
 
+    /** Returns true if a file with this name belongs to the last view. */
+    public static boolean isOwn(String name) {
+        return name.startsWith(PREFIX) || name.equals(MARK);
+    }
+
     private static List<String> names(Disk disk) throws IOException {
         return disk.names().stream().filter(name -> name.startsWith(PREFIX)).toList();
     }
