@@ -157,7 +157,10 @@ final class StopRun {
             tell(machine.name() + (losesPower ? " loses power" : " is killed"));
             rules.killed();
             machine.kill(losesPower);
-            savedAtStart.getOrDefault(machine, Map.of()).forEach((name, bytes) -> put(machine.disk(), name, bytes));
+            if (flaw == Flaw.USED_TWICE) {
+                machine.fillDisk(false);
+                savedAtStart.get(machine).forEach((name, bytes) -> put(machine.disk(), name, bytes));
+            }
         }
     }
 
