@@ -31,10 +31,11 @@ class ServiceLeaseTest {
     private static final Key ROW = Key.of("holder/web");
 
     private String policy = "majority";
+    private String bootstrap = "auto";
 
     @RegisterExtension
-    final ConsortExtension consort =
-            ConsortExtension.withMembers(2).settings(settings -> settings.with("policy", policy));
+    final ConsortExtension consort = ConsortExtension.withMembers(2)
+            .settings(settings -> settings.with("policy", policy).with("bootstrap", bootstrap));
 
     private interface Fault {
         void strike() throws IOException;
@@ -114,9 +115,11 @@ class ServiceLeaseTest {
 
     private void bootstrapAlone() {
         consort.kill("b");
-        consort.awaitView("a");
         consort.kill("a");
+        // Otherwise a would wait for b, which may have the state as far as a knows.
+        bootstrap = "always";
         node = Fixture.endpoint(consort.start("a"));
+        bootstrap = "auto";
         consort.awaitView("a");
     }
 
