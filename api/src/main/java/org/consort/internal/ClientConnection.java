@@ -6,9 +6,13 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -49,7 +53,10 @@ public record ClientConnection(InetSocketAddress server, InetSocketAddress clien
     public boolean isClosed() {
         try {
             return isOwnerVisible()
-                    && row(server, client, row -> row[STATE].equals(ESTABLISHED))
+                    && find(
+                                    List.of(this),
+                                    each -> ends(each.server, each.client),
+                                    row -> row[STATE].equals(ESTABLISHED))
                             .isEmpty();
         } catch (IOException e) {
             return false;
@@ -62,40 +69,58 @@ public record ClientConnection(InetSocketAddress server, InetSocketAddress clien
      * connection.
      */
     public boolean isOwn() {
+        return !own(List.of(this)).isEmpty();
+    }
+
+    /** Returns the connections that {@link #isOwn} is true for, with one scan. */
+    public static Set<ClientConnection> own(List<ClientConnection> connections) {
         try {
             String self = String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
             // The kernel lists a socket that its process has closed with no inode, and with root as its owner.
-            return row(client, server, row -> !row[INODE].equals("0"))
-                    .filter(row -> row[OWNER].equals(self) || row[OWNER].equals("0"))
-                    .isPresent();
+            return find(
+                    connections,
+                    each -> ends(each.client, each.server),
+                    row -> !row[INODE].equals("0") && (row[OWNER].equals(self) || row[OWNER].equals("0")));
         } catch (IOException | UnsupportedOperationException e) {
-            return false;
+            return Set.of();
         }
     }
 
-    /** Returns the row of the kernel's connection table for one end of a connection, if it meets the condition. */
-    private static Optional<String[]> row(InetSocketAddress from, InetSocketAddress to, Predicate<String[]> condition)
+    /** Returns the connections whose row in the kernel's connection table meets the condition. */
+    private static Set<ClientConnection> find(
+            List<ClientConnection> connections,
+            Function<ClientConnection, List<String>> ends,
+            Predicate<String[]> condition)
             throws IOException {
-        List<String> local = written(from);
-        List<String> remote = written(to);
-        List<String> ends = IntStream.range(0, local.size())
-                .mapToObj(form -> ": " + local.get(form) + " " + remote.get(form) + " ")
-                .toList();
+        Map<String, ClientConnection> byEnds = new HashMap<>();
+        connections.forEach(each -> ends.apply(each).forEach(text -> byEnds.put(text, each)));
+        Set<ClientConnection> found = new HashSet<>();
         for (Path table : TABLES) {
-            if (Files.isReadable(table)) {
+            if (found.size() < connections.size() && Files.isReadable(table)) {
                 try (Stream<String> lines = Files.lines(table)) {
-                    Optional<String[]> found = lines.filter(
-                                    line -> ends.stream().anyMatch(line::contains))
-                            .map(line -> SPACES.split(line.trim()))
-                            .filter(row -> row.length > INODE && condition.test(row))
-                            .findFirst();
-                    if (found.isPresent()) {
-                        return found;
-                    }
+                    lines.filter(line -> byEnds.containsKey(endsIn(line)) && condition.test(SPACES.split(line.trim())))
+                            .map(line -> byEnds.get(endsIn(line)))
+                            .distinct()
+                            .limit(connections.size() - found.size())
+                            .forEach(found::add);
                 }
             }
         }
-        return Optional.empty();
+        return found;
+    }
+
+    private static String endsIn(String line) {
+        int local = line.indexOf(": ") + 2;
+        return line.substring(local, line.indexOf(' ', line.indexOf(' ', local) + 1));
+    }
+
+    /** Returns the forms in which the table may name the socket at one end of a connection. */
+    private static List<String> ends(InetSocketAddress from, InetSocketAddress to) {
+        List<String> local = written(from);
+        List<String> remote = written(to);
+        return IntStream.range(0, local.size())
+                .mapToObj(form -> local.get(form) + " " + remote.get(form))
+                .toList();
     }
 
     /**

@@ -7,6 +7,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,7 +28,9 @@ class ClientConnectionTest {
 
                 // Another user's process can use the same port on a different address.
                 InetSocketAddress other = new InetSocketAddress("127.0.0.2", end.getPort());
-                assertEquals(false, new ClientConnection(connection.server(), other).isOwn());
+                ClientConnection foreign = new ClientConnection(connection.server(), other);
+                assertEquals(false, foreign.isOwn());
+                assertEquals(Set.of(connection), ClientConnection.own(List.of(foreign, connection)));
 
                 // Programs such as nc end their output before they read the response.
                 client.shutdownOutput();

@@ -63,7 +63,7 @@ public final class EtcdComponent {
                 .orElseThrow(() -> new IllegalArgumentException(
                         EtcdSettings.PID + ": this node is not in group '" + name + "': set 'group' to one of "
                                 + groups.stream().map(Group::name).toList()));
-        this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::isOwn);
+        this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::own);
         this.grpcLog = GrpcLog.redirect(
                 text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
     }

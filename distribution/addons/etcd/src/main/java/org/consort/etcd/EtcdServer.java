@@ -12,7 +12,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Predicate;
 import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.NotExecutedException;
@@ -75,7 +74,7 @@ public final class EtcdServer implements AutoCloseable {
     private String lastWarning = "";
     private int secondsWithoutMajority;
 
-    private EtcdServer(Store store, EtcdSettings settings, Threads threads, Predicate<ClientConnection> isOwn)
+    private EtcdServer(Store store, EtcdSettings settings, Threads threads, OwnerLookup.Owners owners)
             throws IOException {
         this.group = store.group();
         this.threads = threads;
@@ -86,10 +85,9 @@ public final class EtcdServer implements AutoCloseable {
         this.routes = new Routes(store, settings, cluster, threads);
         this.port = new PortSharing(
                 settings,
-                // The system's answer takes milliseconds, so it is not asked on the event loop.
-                client -> settings.isPrivate()
-                        ? CompletableFuture.supplyAsync(() -> isOwn.test(client), threads.readers())
-                        : CompletableFuture.completedFuture(true),
+                settings.isPrivate()
+                        ? new OwnerLookup(owners, threads.readers())::isOwn
+                        : client -> CompletableFuture.completedFuture(true),
                 routes::hasPermittedCall,
                 store::isJoining,
                 channel -> JsonGateway.install(channel, routes, store));
@@ -135,22 +133,21 @@ public final class EtcdServer implements AutoCloseable {
                 group,
                 EtcdSettings.of(Map.copyOf(settings), Path.of("")),
                 CompletableFuture.completedFuture(group),
-                ClientConnection::isOwn);
+                ClientConnection::own);
     }
 
     /**
      * Opens the port, with settings that are already parsed.
      *
      * @param stackChosen a future that completes when the group's stack has been chosen; writes wait for it
-     * @param isOwn asks the system whether a client runs as this node's user
      */
     static EtcdServer start(
-            Group group, EtcdSettings settings, CompletableFuture<?> stackChosen, Predicate<ClientConnection> isOwn)
+            Group group, EtcdSettings settings, CompletableFuture<?> stackChosen, OwnerLookup.Owners owners)
             throws IOException {
         Store store = new Store(group, settings, stackChosen);
         Threads threads = Threads.start();
         try {
-            return new EtcdServer(store, settings, threads, isOwn);
+            return new EtcdServer(store, settings, threads, owners);
         } catch (IOException e) {
             threads.stop();
             throw new IOException(EtcdSettings.PID + ": cannot listen on "

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.etcd.proto.EmptyRequest;
@@ -36,7 +37,10 @@ class OtherUsersTest {
                 consort.group("a"),
                 EtcdSettings.of(settings, Path.of("")),
                 CompletableFuture.completedFuture(0),
-                client -> questions.incrementAndGet() < 0);
+                clients -> {
+                    questions.addAndGet(clients.size());
+                    return Set.of();
+                });
     }
 
     @Test
