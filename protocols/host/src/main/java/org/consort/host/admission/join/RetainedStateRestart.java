@@ -309,7 +309,6 @@ final class RetainedStateRestart {
     private void resume(long timeline) {
         LOG.info("group={} member={} state=resumed index={}", context.name(), context.self(), state.lastIndex());
         View next = state.viewAlone(timeline);
-        state.vote().forget();
         membership.force(
                 state.namedStack(),
                 new View(

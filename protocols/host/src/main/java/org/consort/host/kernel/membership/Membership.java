@@ -304,6 +304,7 @@ public final class Membership {
 
     /** Ends the epoch without a vote, and continues alone with this stack in this view. */
     public void force(ProtocolStack stack, View view) {
+        state.vote().forget();
         state.forceStack(stack);
         applier.install(view);
         if (context.isJoining()) {
