@@ -23,7 +23,7 @@ class WaitingBundleTest extends ContainerFixture {
         TestHome home = singleHome();
         Path file = home.folder().resolve("etc/" + GROUP + ".cfg");
         String good = Files.readString(file) + "\nleave.grace.ms = 100\n";
-        home.configure(GROUP, good + "seeds = 127.0.0.1:" + TestHome.freePort());
+        home.configure(GROUP, good.replaceFirst("(?m)^seeds.*", "seeds = 127.0.0.1:" + TestHome.freePort()));
         EmbeddedContainer container = embed(home, Jars.waiter(folder));
         container.awaitOutput("consort:status", "JOINING");
         assertFalse(container.hasService("org.consort.Group"), "a component could wait for the join");
