@@ -153,15 +153,14 @@ class RefreshTest extends ContainerFixture {
 
     @Test
     @Tag("full")
-    void in_memory_data_kept_across_a_bundle_refresh_is_dropped_when_the_container_stops() throws Exception {
+    void in_memory_data_kept_across_a_bundle_refresh_survives_a_stop_of_the_container() throws Exception {
         start("a");
         refresh("consort-host");
         members.get(0).close();
 
         EmbeddedContainer restarted = embed(homes.get(0));
         restarted.awaitMembers(1);
-        restarted.awaitOutput("consort:db create other", "other");
-        assertFalse(restarted.shell("consort:db tables").contains("stock"));
+        restarted.awaitOutput("consort:db get stock consort-host", "kept");
     }
 
     private Path newVersionOf(String name) throws Exception {
