@@ -69,6 +69,8 @@ class SandboxTest {
         assertTrue(ProcessHandle.of(pid).filter(ProcessHandle::isAlive).isEmpty());
         assertEquals(1, sandbox("status").code());
         at("a", "group", "list").expect(2).prints("no answer from");
+        at("b", "doctor").expect(0).prints("no problems found");
+        at("b", "stop", "--drop-state").expect(0).prints("dropped");
         at("b", "doctor").expect(1).prints("no other node of group 'main' is running");
     }
 }
