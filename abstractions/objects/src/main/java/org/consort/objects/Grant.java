@@ -62,13 +62,13 @@ public final class Grant {
         boolean waits = deadline.isInfinite();
         do {
             Optional<Duration> timeout = waits ? Optional.empty() : Optional.of(Duration.ZERO);
-            Session.Request request = session.newRequest();
+            MembershipLease.Request request = session.lease().newRequest();
             Outcome<LockHandle> outcome =
                     target.table().send(() -> target.request().apply(timeout), waits ? deadline : deadline.withGrace());
             if (outcome.isRejected(DatabaseError.LOCKED)) {
                 waits = true;
             } else if (session.succeeded(outcome)) {
-                Optional<Hold> hold = session.hold(target, outcome.orThrow(), request, deadline.withGrace());
+                Optional<Hold> hold = session.lease().hold(target, outcome.orThrow(), request, deadline.withGrace());
                 if (hold.isPresent()) {
                     return hold.map(Grant::new);
                 }

@@ -60,9 +60,9 @@ final class Hold {
             check();
             lose(RELEASED);
         });
-        session.add(this);
+        session.lease().add(this);
         releaseSent.thenRun(() -> {
-            session.remove(this);
+            session.lease().remove(this);
             released.close();
             delay.close();
         });
@@ -105,9 +105,11 @@ final class Hold {
      */
     void check() {
         if (!givenUp.isDone()) {
-            session.whyExpired(member).ifPresent(this::lose);
+            session.lease().whyExpired(member).ifPresent(this::lose);
         }
-        if (!givenUp.isDone() && session.callbacksLag() && !session.database().isHeld(handle)) {
+        if (!givenUp.isDone()
+                && session.lease().callbacksLag()
+                && !session.database().isHeld(handle)) {
             lose(RELEASED);
         }
     }
@@ -156,7 +158,7 @@ final class Hold {
     void release() {
         check();
         end.complete(Optional.empty());
-        session.awaitRelease(giveUp());
+        session.lease().awaitRelease(giveUp());
     }
 
     /** Sends the release request to the group, unless it has already been sent. */

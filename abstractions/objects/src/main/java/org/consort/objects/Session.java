@@ -4,51 +4,34 @@ import static java.util.Objects.requireNonNull;
 
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.consort.Group;
-import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
-import org.consort.Registration;
 import org.consort.View;
 import org.consort.database.Database;
 import org.consort.database.ExtendedDatabase;
-import org.consort.database.LockHandle;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 
-/**
- * The state that all distributed objects of one group share on this node. It sends blocking requests, and maintains a
- * lease on this node's membership.
- *
- * <p>When the group excludes a member, it releases that member's locks and permits. A member that is paused or cut off
- * does not learn of its exclusion. So while it holds any lock or permit, it periodically requests a read point, which
- * the group grants only to members. It abandons its holds if it has received no answer for three quarters of the
- * suspicion timeout, counted from when it sent the last answered request. That is usually before the other members
- * exclude it. See ADR 50.
- */
+/** The state that all distributed objects of one group share on this node. It sends blocking requests. */
 final class Session {
 
     private static final Logger LOG = PlainTextLogger.of(Session.class);
     private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
     private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int TICKS_PER_LEASE = 15;
 
     /**
      * The session of each group. The values are weak references, because a session refers to its group, and a strong
@@ -58,24 +41,17 @@ final class Session {
 
     private final Group group;
     private final ExtendedDatabase database;
-    private final long leaseNanos;
-    private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+    private final MembershipLease lease;
     private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
     private final AsyncWrites asyncWrites = new AsyncWrites();
     private final LockQueues lockQueues;
-    private final AtomicBoolean isTicking = new AtomicBoolean();
-
-    /** The latest time at which this node is known to have still been a member. */
-    private final AtomicLong confirmedNanos;
-
     private final OutageWarnings outageWarnings = new OutageWarnings(System.nanoTime());
 
     private Session(Group group) {
         this.group = group;
         this.database = ExtendedDatabase.of(group.get(Database.class));
         this.lockQueues = new LockQueues(this::members);
-        this.leaseNanos = group.status().suspicionTimeout().toNanos() / 4 * 3;
-        this.confirmedNanos = new AtomicLong(System.nanoTime() - leaseNanos);
+        this.lease = new MembershipLease(this, group);
     }
 
     /**
@@ -113,6 +89,10 @@ final class Session {
         return lockQueues;
     }
 
+    MembershipLease lease() {
+        return lease;
+    }
+
     private int members() {
         try {
             return group.view().members().size();
@@ -134,8 +114,6 @@ final class Session {
         View view = group.view();
         return view.contains(group.self()) && !view.contains(writer);
     }
-
-    // Requests
 
     /**
      * Sends a request, and retries it as long as it fails for a transient reason without having been executed. When the
@@ -277,145 +255,5 @@ final class Session {
             queue.getFirst().complete(null);
             return queue;
         });
-    }
-
-    // The lease
-
-    /**
-     * Starts to monitor a lock or permit that the group has granted. If this node's membership cannot be confirmed,
-     * releases the lock or permit and returns empty.
-     *
-     * @param request when the granted request was sent, and by which incarnation
-     */
-    Optional<Hold> hold(Grant.Target target, LockHandle handle, Request request, Deadline deadline) {
-        Hold hold = new Hold(target, request.member(), handle);
-        boolean isWatched = false;
-        try {
-            if (isConfirmed(request, deadline)) {
-                hold.watch();
-                isWatched = true;
-            }
-        } finally {
-            if (!isWatched) {
-                hold.giveUp();
-            }
-        }
-        return isWatched ? Optional.of(hold) : Optional.empty();
-    }
-
-    private boolean isConfirmed(Request request, Deadline deadline) {
-        confirm(request.sentNanos());
-        // The grant confirms the membership only as of the time of its request, which may be long ago, so ask for a
-        // newer confirmation. Ask up to twice, because the first answer may also be stale if it arrives at the end of
-        // an outage.
-        for (int i = 0; i < 2 && System.nanoTime() - confirmedNanos.get() > leaseNanos / 4; i++) {
-            send(this::askForConfirmation, deadline);
-        }
-        return whyExpired(request.member()).isEmpty();
-    }
-
-    /** This node's incarnation and the time, both recorded just before a request was sent. */
-    record Request(MemberId member, long sentNanos) {}
-
-    Request newRequest() {
-        return new Request(group.self(), System.nanoTime());
-    }
-
-    /**
-     * Returns the reason why the given incarnation can no longer rely on its locks and permits, or empty if it still
-     * can.
-     */
-    Optional<String> whyExpired(MemberId member) {
-        // Read the confirmation time before checking the incarnation. Otherwise the time could come from a later
-        // incarnation that has confirmed its own membership.
-        long silentNanos = System.nanoTime() - confirmedNanos.get();
-        if (silentNanos >= leaseNanos) {
-            silentNanos = group.spi().sinceConfirmed().map(Duration::toNanos).orElse(silentNanos);
-        }
-        Group.State state = group.state();
-        if (!group.self().equals(member) || state == Group.State.LEFT || state == Group.State.JOINING) {
-            return Optional.of("this node is no longer the member " + member + " of the group: " + group.stateDetail());
-        }
-        return silentNanos < leaseNanos
-                ? Optional.empty()
-                : Optional.of("the group has not confirmed this node's membership for "
-                        + TimeUnit.NANOSECONDS.toMillis(silentNanos)
-                        + " ms: the node was paused or cut off, or the group is blocked");
-    }
-
-    /**
-     * Returns true if the callback thread has delivered no confirmation for a whole lease, so that its other callbacks
-     * may be delayed as well.
-     */
-    boolean callbacksLag() {
-        return System.nanoTime() - confirmedNanos.get() >= leaseNanos;
-    }
-
-    /**
-     * Waits for a release to complete, so that other callers find the lock or permit free afterwards. If the release
-     * takes longer than a lease, it continues in the background.
-     */
-    void awaitRelease(CompletableFuture<Void> released) {
-        if (Threads.mayWait()) {
-            await(released, Deadline.uninterruptible(leaseNanos));
-        }
-    }
-
-    void add(Hold hold) {
-        holds.add(hold);
-        startTicking();
-    }
-
-    void remove(Hold hold) {
-        holds.remove(hold);
-    }
-
-    private void confirm(long askedNanos) {
-        confirmedNanos.accumulateAndGet(askedNanos, (known, asked) -> asked - known > 0 ? asked : known);
-    }
-
-    private void startTicking() {
-        if (!isTicking.get() && isTicking.compareAndSet(false, true)) {
-            scheduleTick(group.listen(new GroupListener() {
-                @Override
-                public boolean wantsMessages() {
-                    return false;
-                }
-
-                @Override
-                public void onState(Group.State state, String why) {
-                    holds.forEach(Hold::check);
-                }
-            }));
-        }
-    }
-
-    private void scheduleTick(Registration stateListener) {
-        Threads.schedule(leaseNanos / TICKS_PER_LEASE, Threads.despiteFullHeap(() -> tick(stateListener)));
-    }
-
-    private void tick(Registration stateListener) {
-        if (holds.isEmpty()) {
-            stateListener.close();
-            isTicking.set(false);
-            if (!holds.isEmpty()) {
-                startTicking();
-            }
-            return;
-        }
-        try {
-            askForConfirmation();
-            holds.forEach(Hold::check);
-        } catch (RuntimeException e) {
-            LOG.debug("group={} a lease could not be checked, and the next tick tries again", group.name(), e);
-        }
-        // Schedule the next tick last, so that a tick that is restarted after an OutOfMemoryError does not schedule
-        // two.
-        scheduleTick(stateListener);
-    }
-
-    private CompletableFuture<Void> askForConfirmation() {
-        long askedNanos = System.nanoTime();
-        return group.readPoint().thenRun(() -> confirm(askedNanos));
     }
 }

@@ -215,7 +215,7 @@ public final class WorkQueue<T> {
             isClosed = true;
             leaveDelay.close();
             if (attempt() == 1) {
-                table.session().awaitRelease(requeue());
+                table.session().lease().awaitRelease(requeue());
                 return;
             }
             long millis = (long) Math.min(FIRST_DELAY_MILLIS * Math.pow(2, attempt() - 2), (double) MAX_DELAY_MILLIS);
