@@ -170,6 +170,22 @@ class PlannedStopTest {
     }
 
     @Test
+    void last_member_that_crashes_on_a_full_disk_remembers_its_group() {
+        stop("c");
+        cluster.machine("a").fillDisk(true);
+        stop("b");
+        cluster.kill("a");
+        cluster.machine("a").fillDisk(false);
+        cluster.startAll("a");
+
+        cluster.start("b");
+        cluster.awaitTogether("a", "b");
+        cluster.run(100);
+
+        assertEquals(1, cluster.group("b").status().rescueFiles().size());
+    }
+
+    @Test
     void newer_state_does_not_yield_to_a_group_that_has_continued_from_an_old_copy_of_a_disk() {
         stop("a", "b", "c");
         cluster.machine("copy").copyDisk(cluster.machine("c"));

@@ -217,7 +217,6 @@ final class StopRun {
                 RescueFiles.of(machines).forEach(RescueFiles::delete);
             }
             startOverIfForgotten();
-            machines.forEach(this::dropIfRefused);
             return isTogether();
         });
         Set<String> promised = rules.acknowledged();
@@ -242,17 +241,6 @@ final class StopRun {
             rules.needsOperator("starts over");
             first.kill(false);
             first.start(settings().with("bootstrap", "always"));
-        }
-    }
-
-    /** Lets a node join a group that its first seed has begun anew, after a crash on a full disk. */
-    private void dropIfRefused(SimMachine machine) {
-        if (machine.group().orElseThrow().stateDetail().contains("has begun without this state")) {
-            tell(machine.name() + " drops its saved state");
-            rules.needsOperator("saved states dropped");
-            machine.kill(false);
-            machine.moveLogAway();
-            start(machine);
         }
     }
 

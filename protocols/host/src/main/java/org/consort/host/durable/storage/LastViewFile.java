@@ -4,10 +4,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.Base64;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.consort.host.base.runtime.Disk;
+import org.consort.host.base.wire.CrashReport;
 import org.consort.host.base.wire.LastView;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
@@ -32,6 +36,12 @@ public final class LastViewFile {
      */
     private static final String MARK = "has-view";
 
+    /**
+     * The marker's name begins like this while the member is alone, and ends with the member's {@link CrashReport} in
+     * Base64. That is all that such a view records, so it is known even if a full disk takes no file.
+     */
+    private static final String ALONE = "alone-1-";
+
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int LIMIT_BYTES = 1 << 20;
 
@@ -39,7 +49,7 @@ public final class LastViewFile {
     private Disk.@Nullable Appender file;
     private int length;
     private boolean written;
-    private Optional<Boolean> isMarked = Optional.empty();
+    private Optional<String> marker = Optional.empty();
 
     /** Creates a writer for the given disk. No file is created until the first write. */
     public LastViewFile(Disk disk) {
@@ -64,10 +74,33 @@ public final class LastViewFile {
                 throw new IOException(files.get(i) + " is damaged");
             }
         }
-        if (last.isEmpty() && disk.names().contains(MARK)) {
+        Optional<String> marker = findMarker(disk);
+        return last.isPresent() || marker.isEmpty() ? last : Optional.of(readMarker(marker.get()));
+    }
+
+    private static Optional<String> findMarker(Disk disk) throws IOException {
+        return disk.names().stream().filter(LastViewFile::isMarker).max(Comparator.naturalOrder());
+    }
+
+    private static boolean isMarker(String name) {
+        return name.equals(MARK) || name.startsWith(ALONE);
+    }
+
+    private static LastView readMarker(String name) throws IOException {
+        if (name.equals(MARK)) {
             throw new IOException("it could not be written, or was deleted");
         }
-        return last;
+        try {
+            byte[] report = Base64.getUrlDecoder().decode(name.substring(ALONE.length()));
+            return new LastView(CrashReport.read(ByteReader.of(report)), List.of(), List.of(), Map.of());
+        } catch (IllegalArgumentException | MalformedException e) {
+            throw new IOException("the name of " + name + " is damaged", e);
+        }
+    }
+
+    private static String markerOf(LastView last) {
+        byte[] report = last.report().write(new ByteWriter()).toBytes();
+        return last.others().isEmpty() ? ALONE + Base64.getUrlEncoder().encodeToString(report) : MARK;
     }
 
     /**
@@ -118,7 +151,7 @@ public final class LastViewFile {
 
     /** Returns true if a file with this name belongs to the last view. */
     public static boolean isOwn(String name) {
-        return name.startsWith(PREFIX) || name.equals(MARK);
+        return name.startsWith(PREFIX) || isMarker(name);
     }
 
     private static List<String> names(Disk disk) throws IOException {
@@ -136,40 +169,39 @@ public final class LastViewFile {
      * {@link #discard}.
      */
     public void write(LastView last) throws IOException {
-        boolean hasOthers = !last.others().isEmpty();
+        String name = markerOf(last);
         try {
             append(last);
         } catch (IOException e) {
             // The earlier views are outdated and can be deleted. On a full disk, that frees the space for the marker
             // and this view.
-            mark(hasOthers);
+            mark(name);
             discard();
-            mark(hasOthers);
+            mark(name);
             append(last);
         }
-        mark(hasOthers);
+        mark(name);
     }
 
     /**
-     * Creates or deletes the marker file. A failure is only logged, because it is no reason to discard a view; the next
+     * Creates or renames the marker file. A failure is only logged, because it is no reason to discard a view; the next
      * call tries again.
      */
-    private void mark(boolean wanted) {
-        if (isMarked.equals(Optional.of(wanted))) {
+    private void mark(String name) {
+        if (marker.equals(Optional.of(name))) {
             return;
         }
         try {
-            if (disk.names().contains(MARK) != wanted) {
-                if (wanted) {
-                    disk.create(MARK).close();
-                } else {
-                    disk.delete(MARK);
-                }
-                disk.forceNames();
+            Optional<String> old = findMarker(disk);
+            if (old.isEmpty()) {
+                disk.create(name).close();
+            } else if (!old.get().equals(name)) {
+                disk.rename(old.get(), name);
             }
-            isMarked = Optional.of(wanted);
+            disk.forceNames();
+            marker = Optional.of(name);
         } catch (IOException e) {
-            LOG.debug("{} in {} can't be changed", MARK, disk.where(), e);
+            LOG.debug("{} in {} can't be created", name, disk.where(), e);
         }
     }
 
@@ -220,13 +252,18 @@ public final class LastViewFile {
 
     /** Deletes the views and the marker, as if this node had never been in the group. */
     public void delete() throws IOException {
-        mark(false);
+        marker = Optional.empty();
+        Optional<String> old = findMarker(disk);
+        if (old.isPresent()) {
+            disk.delete(old.get());
+            disk.forceNames();
+        }
         discard();
     }
 
     /**
      * Deletes the views that were written, so that nothing relies on them. The marker stays, so {@link #read} reports
-     * that the last view is missing.
+     * that the last view is missing, unless the member was alone.
      */
     public void discard() throws IOException {
         close();

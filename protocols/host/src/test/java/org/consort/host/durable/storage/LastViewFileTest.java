@@ -132,19 +132,30 @@ class LastViewFileTest {
         file.discard();
         assertThrows(IOException.class, () -> LastViewFile.read(disk));
 
-        file.write(new LastView(view(2).report(), List.of(), List.of(), Map.of()));
+        file.write(alone(2));
         file.discard();
-        assertEquals(Optional.empty(), LastViewFile.read(disk));
+        assertEquals(Optional.of(alone(2)), LastViewFile.read(disk));
+    }
+
+    /** The name is frozen: a later release has to read it. */
+    @Test
+    void marker_of_format_1_is_read() throws IOException {
+        Files.createFile(directory.resolve("alone-1-AQAAAGEHAAAAAAAAAAEAAAAAAAAABQAAAAAAAAACAAAAAAAAAAEAAAACAAAAAA=="));
+
+        assertEquals(Optional.of(alone(2)), LastViewFile.read(disk));
+    }
+
+    private static LastView alone(long number) {
+        return new LastView(view(number).report(), List.of(), List.of(), Map.of());
     }
 
     /** Falling back to the earlier view would wrongly allow the node to bootstrap the group. */
     @Test
     void earlier_view_is_not_used_if_writing_the_next_view_failed_for_lack_of_inodes() throws IOException {
-        new LastViewFile(disk).write(new LastView(view(1).report(), List.of(), List.of(), Map.of()));
-        int inodes = disk.names().size();
+        new LastViewFile(disk).write(alone(1));
         Disk full = (Disk) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Disk.class}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("create") && disk.names().size() >= inodes) {
+                    if (method.getName().equals("create")) {
                         throw new IOException("no space left on device");
                     }
                     return method.invoke(disk, arguments);
