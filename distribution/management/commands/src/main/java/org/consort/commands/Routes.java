@@ -20,7 +20,8 @@ public final class Routes {
 
     /**
      * The path at which an extension can list the work that a planned stop would lose, as sentences in the field
-     * {@code losses}. The commands that stop a container refuse to do so while that list is not empty.
+     * {@code losses}. The commands that stop a container refuse to do so while that list is not empty. Otherwise the
+     * stop follows, so the extension must not begin such work.
      */
     public static final String STOP_LOSSES = "/v1/stop-losses";
 

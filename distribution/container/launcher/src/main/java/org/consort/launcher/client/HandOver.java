@@ -7,8 +7,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.consort.commands.Endpoint;
+import org.consort.commands.Json;
+import org.consort.commands.Problem;
 import org.consort.commands.Routes;
 
 /**
@@ -43,7 +47,14 @@ public final class HandOver {
 
     private static Object lossesAt(AdminSocket socket) throws IOException {
         try {
-            return socket.get(Routes.STOP_LOSSES).getOrDefault("losses", List.of());
+            StringBuilder text = new StringBuilder();
+            int status = socket.send(new Endpoint.Request("GET", Routes.STOP_LOSSES, Optional.empty()), text::append);
+            if (status == Problem.NOT_FOUND) {
+                return List.of();
+            } else if (status != Endpoint.OK) {
+                throw new IOException("the container answers " + text);
+            }
+            return Json.parse(text.toString()).getOrDefault("losses", List.of());
         } catch (IOException e) {
             throw new IOException(
                     "cannot check whether a stop would lose work: " + e.getMessage() + ". Try again, or use --force",

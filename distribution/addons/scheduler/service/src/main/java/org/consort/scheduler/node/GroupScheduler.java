@@ -129,9 +129,9 @@ final class GroupScheduler implements AutoCloseable {
         return runner.handOver(limit);
     }
 
-    /** See {@link JobRunner#unrepeatableJobs}. */
-    List<String> unrepeatableJobs() {
-        return runner.unrepeatableJobs();
+    /** See {@link JobRunner#checkStop}. */
+    List<String> checkStop() {
+        return Blocking.join(runner.checkStop());
     }
 
     /** See {@link JobRunner#checkpointAges}. */

@@ -82,6 +82,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final ScheduledExecutorService thread;
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Departure departure;
+    private final StopCheck stopCheck = new StopCheck();
 
     private volatile Capacity capacity;
 
@@ -106,9 +107,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private long activeNanos = System.nanoTime();
     private long inViewNanos = System.nanoTime();
     private volatile boolean refused;
-
-    /** The jobs of other members that had ranks at this member at the last check. */
-    private volatile List<Job> hosted = List.of();
 
     /** This member's offer that is currently being written to the table, if any. */
     private Optional<Offer> offering = Optional.empty();
@@ -182,16 +180,30 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 .collect(Collectors.toMap(Job::id, progress::checkpointAgeSeconds, (one, other) -> one));
     }
 
-    /** Returns the ids of the jobs that a stop of this member would lose. May be called from any thread. */
-    List<String> unrepeatableJobs() {
+    /** Returns the ids of the jobs that a stop would lose; see {@link StopCheck}. May be called from any thread. */
+    CompletableFuture<List<String>> checkStop() {
+        CompletableFuture<List<String>> losses = new CompletableFuture<>();
+        thread.execute(() -> {
+            stopCheck.begin(losses);
+            wake();
+        });
+        // After the hand-over, nothing is left to lose, and the thread may have ended.
+        return losses.applyToEither(departure.done().thenApply(over -> List.of()), same -> same);
+    }
+
+    private void answerStopCheck() {
+        // A job can start in reserved slots until the offer that withdraws them is written.
+        boolean mayStart = offering.isPresent() && !shell.jobs().isEmpty() && group.state() == Group.State.ACTIVE;
+        if (!stopCheck.isAsked() || mayStart) {
+            return;
+        }
         Stream<Job> own =
                 slots.values().stream().filter(slot -> slot.result().isEmpty()).map(JobSlot::job);
-        return Stream.concat(own, hosted.stream())
-                .filter(job -> !JobLifecycle.isRepeatable(job))
-                .map(Job::id)
-                .distinct()
-                .sorted()
-                .toList();
+        Stream<Job> hosted = shell.jobs().stream()
+                .flatMap(id -> table.known(id).stream())
+                .map(VersionedJob::job)
+                .filter(job -> !isOurs(job) && JobLifecycle.slotsAt(job, name) > 0);
+        stopCheck.answer(Stream.concat(own, hosted));
     }
 
     /** Applies new settings, such as how many jobs may run at the same time. Running jobs continue. */
@@ -259,7 +271,11 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             thread.execute(() -> {
                 awake.set(false);
                 try {
-                    reconcile();
+                    try {
+                        reconcile();
+                    } finally {
+                        answerStopCheck();
+                    }
                 } catch (NotExecutedException e) {
                     LOG.debug("group={} the database can't be read now; the next check tries again", group.name(), e);
                 } catch (RuntimeException e) {
@@ -293,7 +309,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             // Kill the local jobs, because the group continues without this member and may run those jobs elsewhere.
             slots.values().forEach(slot -> slot.kill("member " + name + " left the group"));
             shell.clear();
-            hosted = List.of();
         }
         if (departure.stopMillis() > 0) {
             slots.values().forEach(slot -> slot.handOver(name, Duration.ofMillis(departure.stopMillis())));
@@ -317,10 +332,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     .flatMap(known -> progress.hold(known.job()))
                     .isEmpty());
             board.in(RUNNING).forEach(running -> follow(running, view));
-            hosted = board.in(RUNNING).stream()
-                    .map(VersionedJob::job)
-                    .filter(job -> !isOurs(job) && JobLifecycle.slotsAt(job, name) > 0)
-                    .toList();
             unreported.removeIf(this::reportLate);
             view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));
             forgetOldest();
@@ -568,6 +579,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private boolean mayRun(VersionedJob queued, Member self, Offers offers) {
         JobSpec spec = queued.job().spec();
         return spec.target().allows(self)
+                && !stopCheck.holdsBack(queued.job())
                 && (spec.checkpoint().isEmpty()
                         || spec.ranks() > 1
                         || group.spi().isOperator(name))

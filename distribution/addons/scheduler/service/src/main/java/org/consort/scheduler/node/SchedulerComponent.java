@@ -160,7 +160,7 @@ public final class SchedulerComponent
                     context.getService(reference), data.toAbsolutePath(), () -> secrets(Path.of(home)), capacity);
             Function<Duration, Optional<String>> handOver = scheduler::handOver;
             Supplier<Map<String, Double>> ages = scheduler::checkpointAges;
-            Supplier<List<String>> unrepeatable = scheduler::unrepeatableJobs;
+            Supplier<List<String>> unrepeatable = scheduler::checkStop;
             return new Open(
                     scheduler,
                     List.of(

@@ -113,6 +113,19 @@ class SchedulerTest {
     }
 
     @Test
+    void member_takes_no_job_with_one_attempt_after_it_has_agreed_to_be_stopped() {
+        Scheduler scheduler = members.at(0);
+        JobSpec atA = JobSpec.of("true").at(JobTarget.member("a"));
+        assertEquals(List.of(), members.scheduler(0).checkStop());
+
+        get(scheduler.submit(atA.id("once")));
+        get(scheduler.submit(atA.id("twice").attempts(2)));
+
+        assertEquals(SUCCEEDED, get(scheduler.finished("twice")).state());
+        assertEquals(QUEUED, get(scheduler.job("once")).orElseThrow().state());
+    }
+
+    @Test
     void signed_job_is_not_started_if_its_input_files_are_not_signed() throws Exception {
         for (int member = 0; member < 3; member++) {
             members.scheduler(member).resize(new Capacity(2, false, KEPT, 0));
