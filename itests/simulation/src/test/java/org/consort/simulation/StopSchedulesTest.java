@@ -19,6 +19,11 @@ class StopSchedulesTest {
     }
 
     @Test
+    void node_with_a_saved_state_asks_all_members_before_it_stays_out() {
+        StopRun.run(966, Flaw.NONE);
+    }
+
+    @Test
     void joiner_that_stops_while_it_is_admitted_does_not_outdate_the_saved_states() {
         StopRun.run(808, Flaw.NONE);
     }

@@ -214,7 +214,7 @@ public final class Joiner {
                 context.finish(End.MUST_REJOIN, response.why());
             }
             case ELSEWHERE -> redirected(seed.get(), response);
-            case ACCEPTED -> accepted(from, response);
+            case ACCEPTED -> accepted(seed.get(), from, response);
             case CATCH_UP -> beginFirstLog(from, response);
         }
         if (context.isJoining()) {
@@ -223,12 +223,14 @@ public final class Joiner {
         }
     }
 
-    private void accepted(MemberId by, JoinResponse response) {
+    private void accepted(Seed seed, MemberId by, JoinResponse response) {
         LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
         retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
         if (context.notes().hasBackup() && !recovery.hasLog()) {
             backup.refuseToJoin(by);
-        } else if (!retainedRestart.refusesToJoin(by, response.copy())) {
+        } else if (retainedRestart.refusesToJoin(by, response.copy())) {
+            seed.update(Status.TURNED_AWAY, by + " does not know this node's saved state");
+        } else {
             if (recovery.hasLog()) {
                 // This node has a log on disk, but the group has since changed to an in-memory stack.
                 recovery.beginTransfer();
@@ -374,7 +376,7 @@ public final class Joiner {
     // ---- if no member is found
 
     private void endRound(long nowNanos) {
-        if (receiver != null || retainedRestart.isBusy() || !search.endRound()) {
+        if (receiver != null || retainedRestart.isBusy() || !search.endRound() || retainedRestart.staysOut()) {
             return;
         }
         Decision decision = decide(unheard(nowNanos));

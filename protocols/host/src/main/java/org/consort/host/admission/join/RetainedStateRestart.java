@@ -2,6 +2,7 @@ package org.consort.host.admission.join;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,6 +61,9 @@ final class RetainedStateRestart {
     private Optional<ForceRequest> forced = Optional.empty();
     private boolean wasRefused;
 
+    /** The member whose group this node has refused to join in the current round, and that group's state. */
+    private Optional<Map.Entry<MemberId, StateCopy>> stranger = Optional.empty();
+
     /** True from the time that a saved state is restored and accepted. */
     private boolean isUsingSaved;
 
@@ -117,18 +121,31 @@ final class RetainedStateRestart {
     }
 
     /**
-     * Ends this member, and returns true, if it has a saved state, and meets a group that has begun in ignorance of
-     * that state. Under {@code last-survivor}, the running group prevails anyway.
+     * Returns true if this node has a saved state, and meets a group that may have begun in ignorance of that state.
+     * Under {@code last-survivor}, the running group prevails anyway.
      */
     boolean refusesToJoin(MemberId sponsor, StateCopy running) {
-        if (retained.saved().filter(saved -> saved.isUnknownTo(running)).isEmpty()
-                || context.settings().policy() == View.Policy.LAST_SURVIVOR) {
-            return false;
-        }
-        fail(
-                "a group with that name runs at " + sponsor.name() + ", and has begun without this state"
-                        + ". To replace that group with this state, restore the file saved-*.backup as docs/operations/backup.md says");
-        return true;
+        boolean refuses = isUnknownTo(running) && context.settings().policy() != View.Policy.LAST_SURVIVOR;
+        stranger = refuses ? Optional.of(Map.entry(sponsor, running)) : Optional.empty();
+        return refuses;
+    }
+
+    private boolean isUnknownTo(StateCopy running) {
+        return retained.saved().filter(saved -> saved.isUnknownTo(running)).isPresent();
+    }
+
+    /**
+     * Ends this member, and returns true, if it has refused a group in this round, and no other member has shown that
+     * it remembers the saved state.
+     */
+    boolean staysOut() {
+        var refused = stranger.filter(met -> isUnknownTo(met.getValue()));
+        stranger = Optional.empty();
+        refused.ifPresent(
+                met -> fail(
+                        "a group with that name runs at " + met.getKey().name() + ", and has begun without this state"
+                                + ". To replace that group with this state, restore the file saved-*.backup as docs/operations/backup.md says"));
+        return refused.isPresent();
     }
 
     /**
