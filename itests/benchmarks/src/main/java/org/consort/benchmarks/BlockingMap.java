@@ -12,7 +12,10 @@ import java.util.function.IntConsumer;
  * Adapts a product's {@link Map}, whose methods block, together with its asynchronous write and its lock for each key.
  */
 record BlockingMap(
-        Map<Integer, byte[]> map, BiFunction<Integer, byte[], CompletionStage<?>> asyncPut, IntConsumer lockAndUnlock)
+        Map<Integer, byte[]> map,
+        BiFunction<Integer, byte[], CompletionStage<?>> asyncPut,
+        IntConsumer locker,
+        IntConsumer unlocker)
         implements ReplicatedMap {
 
     @Override
@@ -37,7 +40,21 @@ record BlockingMap(
 
     @Override
     public Request lockAndUnlock(int key) {
-        lockAndUnlock.accept(key);
+        lock(key);
+        unlocker.accept(key);
+        return () -> 0;
+    }
+
+    @Override
+    public void lock(int key) {
+        locker.accept(key);
+    }
+
+    @Override
+    public Request read(int key) {
+        if (map.get(key) == null) {
+            throw new IllegalStateException("row " + key + " is missing");
+        }
         return () -> 0;
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
@@ -56,11 +57,12 @@ final class ConsortApiAdapter implements ProductAdapter {
     public Optional<ReplicatedMap> map() {
         Map<Integer, Lock> locks = new ConcurrentHashMap<>();
         DistributedMap<Integer, byte[]> map = DistributedMap.of(group, "bench", Integer.class, byte[].class);
-        return Optional.of(new BlockingMap(map, map::putAsync, key -> {
-            Lock lock = locks.computeIfAbsent(key, first -> DistributedLock.of(group, "lock-" + key));
-            lock.lock();
-            lock.unlock();
-        }));
+        IntFunction<Lock> lockOf = key -> locks.computeIfAbsent(key, first -> DistributedLock.of(group, "lock-" + key));
+        return Optional.of(new BlockingMap(
+                map,
+                map::putAsync,
+                key -> lockOf.apply(key).lock(),
+                key -> lockOf.apply(key).unlock()));
     }
 
     @Override

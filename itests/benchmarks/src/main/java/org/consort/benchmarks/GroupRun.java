@@ -50,6 +50,9 @@ final class GroupRun {
             if (plan.work() == Work.FAIL) {
                 return line.addAll(new FailureWork(plan, members, leader).run(start));
             }
+            if (plan.work() == Work.HANDOVER) {
+                return line.addAll(new FailureWork(plan, members, leader).handOver(start));
+            }
             if (plan.work() == Work.SWITCH) {
                 return line.addAll(new ProtocolChangeWork(plan, members).run(start))
                         .addAll(DeliveryCheck.of(members).line(plan.product().ordersTotally()));
@@ -77,7 +80,7 @@ final class GroupRun {
                 .add("size", plan.size())
                 .add("n", plan.members());
         plan.options().words().forEach(line::add);
-        return plan.work() == Work.FAIL || plan.work().isSilence() ? line : line.add("window", plan.window());
+        return plan.work().kills() || plan.work().isSilence() ? line : line.add("window", plan.window());
     }
 
     private int soleSender(int leader) {

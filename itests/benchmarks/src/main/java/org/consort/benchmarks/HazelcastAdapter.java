@@ -49,10 +49,7 @@ final class HazelcastAdapter implements ProductAdapter {
     @Override
     public Optional<ReplicatedMap> map() {
         IMap<Integer, byte[]> map = member.getMap(MAP);
-        return Optional.of(new BlockingMap(map, map::putAsync, key -> {
-            map.lock(key);
-            map.unlock(key);
-        }));
+        return Optional.of(new BlockingMap(map, map::putAsync, map::lock, map::unlock));
     }
 
     @Override

@@ -21,6 +21,9 @@ final class MapBenchmarkMember {
     private static final int THREADS = 16;
     private static final Duration AFTER_WINDOW = Duration.ofMillis(300);
 
+    /** A key that no client uses. */
+    private static final int SHARED_KEY = -1;
+
     private final RunPlan plan;
     private final PrintStream out;
     private final ProductAdapter adapter;
@@ -52,6 +55,10 @@ final class MapBenchmarkMember {
                 case "MEASURE" -> measure(Long.parseLong(words[1]));
                 case "STOP" -> clients.forEach(MapClient::stop);
                 case "TALLY" -> out.println("TALLY " + tally());
+                case "LOCK" -> {
+                    map.lock(SHARED_KEY);
+                    out.println("LOCK " + System.nanoTime());
+                }
                 default -> throw new IOException("unknown command: " + line);
             }
         }

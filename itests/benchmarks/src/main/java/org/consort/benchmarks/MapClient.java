@@ -125,7 +125,7 @@ final class MapClient {
     private Request sendRequest(long number, int at) throws Exception {
         int key = firstKey + at;
         return switch (work) {
-            case LOCK -> map.lockAndUnlock(key);
+            case LOCK, HANDOVER -> map.lockAndUnlock(key);
             case READ -> number < versions.length ? map.put(key, value(number)) : map.read(key);
             case CAS -> map.replace(key, versions[at], value(number));
             case PUT_ASYNC -> map.putAsync(key, value(number));

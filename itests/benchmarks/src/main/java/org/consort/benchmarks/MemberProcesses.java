@@ -25,6 +25,7 @@ import org.consort.processes.Program;
  *   <li>{@code TALLY} returns the counters for the delivery check.
  *   <li>{@code KILLED at gone} announces a kill. {@code PROGRESS} returns whether a message that was sent after the
  *       kill has been delivered, and {@code GAP} returns the pauses around the kill.
+ *   <li>{@code LOCK} acquires a lock that is the same for all members, keeps it, and returns the time of the grant.
  *   <li>{@code SWITCH times rest} changes the protocol, and returns the time span of each change as {@code SWITCHED}.
  *       {@code GAPS spans} returns the longest delivery gap in each span.
  *   <li>{@code PAUSES} returns the pauses that the product itself reports.

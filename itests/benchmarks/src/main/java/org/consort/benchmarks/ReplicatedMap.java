@@ -24,7 +24,12 @@ interface ReplicatedMap {
         throw new UnsupportedOperationException("this product can't lock");
     }
 
-    /** Reads a row linearizably, so the read sees every write that was acknowledged before it began. */
+    /** Waits until the calling thread holds the lock of a row, and never unlocks it. */
+    default void lock(int key) {
+        throw new UnsupportedOperationException("this product can't keep a lock");
+    }
+
+    /** Reads a row that exists. The read should see every write that was acknowledged before it began. */
     default Request read(int key) {
         throw new UnsupportedOperationException("this product has no linearizable reads");
     }

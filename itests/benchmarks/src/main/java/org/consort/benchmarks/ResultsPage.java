@@ -250,6 +250,7 @@ final class ResultsPage {
             new Topic("At a fixed rate, 1 KiB: 99.9th percentile latency in µs", "all", "1024", "p999_us", Kind.PACED),
             new Topic("One message outstanding: median latency in µs", "lat", "1024", "p50_us"),
             new Topic("Blocking writes to a map, 16 threads per member: writes per second", "put", "1024", "msgs_s"),
+            new Topic("Reads of a map, 16 threads per member: reads per second", "read", "1024", "msgs_s"),
             new Topic("Asynchronous writes to a map: writes per second", "put-async", "1024", "msgs_s"),
             new Topic(
                     "Blocking writes with the log on disk (fsync): writes per second",
@@ -259,6 +260,7 @@ final class ResultsPage {
                     Kind.DURABLE),
             new Topic("Lock and unlock, 16 threads per member: pairs per second", "lock", "100", "msgs_s"),
             new Topic("kill -9 of the leader: ms without deliveries", "fail", "1024", "gap_ms"),
+            new Topic("kill -9 of a lock's holder: ms until the next holder", "handover", "100", "handover_ms"),
             new Topic(
                     "SIGSTOP of the leader: longest wait of a client in ms", "pause", "1024", "wait_ms", Kind.SILENCE),
             new Topic("The leader is cut off: longest wait of a client in ms", "cut", "1024", "wait_ms", Kind.SILENCE),

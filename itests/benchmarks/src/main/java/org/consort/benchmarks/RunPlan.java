@@ -64,7 +64,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
         }
         int size = number(words.get(2), MessageHeader.HEADER, LARGEST);
         boolean counted = words.size() > 3 && words.get(3).indexOf('=') < 0;
-        int members = counted ? number(words.get(3), work == Work.FAIL || work.isSilence() ? 3 : 1, MAX_MEMBERS) : 3;
+        int members = counted ? number(words.get(3), work.kills() || work.isSilence() ? 3 : 1, MAX_MEMBERS) : 3;
         Options options = Options.of(words.subList(counted ? 4 : 3, words.size()));
         for (String key : options.words().keySet()) {
             if (!OPTIONS.contains(key) && !product.knows(key)) {
@@ -79,7 +79,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     }
 
     RunPlan {
-        boolean isSteady = work != Work.FAIL && work != Work.SWITCH && !work.isSilence();
+        boolean isSteady = !work.kills() && work != Work.SWITCH && !work.isSilence();
         if (isAutomatic(options) && (!isSteady || options.words().containsKey("rate"))) {
             throw new IllegalArgumentException("warm=auto works only without faults, protocol changes and 'rate':"
                     + " give the warm-up in milliseconds");
@@ -143,7 +143,7 @@ record RunPlan(Product product, Work work, int size, int members, Options option
     }
 
     int window() {
-        boolean isOne = work == Work.LAT || work == Work.LOCK;
+        boolean isOne = work == Work.LAT || work.locks();
         return isOne ? 1 : Math.toIntExact(options.number("window", defaultWindow()));
     }
 

@@ -39,6 +39,7 @@ final class Summary {
             "stopped_max_ms",
             "gap_ms",
             "recover_ms",
+            "handover_ms",
             "wait_ms",
             "back_ms",
             "dying_ms",
@@ -58,7 +59,7 @@ final class Summary {
      * The keys that can begin the measurements in a result line. All keys before such a key are parameters of the run.
      */
     private static final List<String> FIRST_MEASURED =
-            List.of("msgs_s", "gap_ms", "wait_ms", "pause_p50_ms", "cpu_pct", "error");
+            List.of("msgs_s", "gap_ms", "handover_ms", "wait_ms", "pause_p50_ms", "cpu_pct", "error");
 
     private final Map<String, Kind> kinds = new LinkedHashMap<>();
 

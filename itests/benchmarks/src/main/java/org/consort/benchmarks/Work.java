@@ -28,6 +28,8 @@ enum Work {
     CAS,
     /** Threads lock and unlock rows. */
     LOCK,
+    /** Like {@link #LOCK}; then a member is killed while it holds a lock that another member waits for. */
+    HANDOVER,
     /** Threads read rows. */
     READ;
 
@@ -45,7 +47,16 @@ enum Work {
 
     /** Returns true if the members use a {@link ReplicatedMap} in this workload. */
     boolean isOnMap() {
-        return writes() || this == LOCK || this == READ || isSilence();
+        return writes() || locks() || this == READ || isSilence();
+    }
+
+    boolean locks() {
+        return this == LOCK || this == HANDOVER;
+    }
+
+    /** Returns true if this workload kills a member. */
+    boolean kills() {
+        return this == FAIL || this == HANDOVER;
     }
 
     /** Returns true if this workload makes a member temporarily unresponsive. */

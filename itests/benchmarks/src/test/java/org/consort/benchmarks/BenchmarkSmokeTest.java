@@ -52,6 +52,21 @@ class BenchmarkSmokeTest {
     }
 
     @Test
+    void reads_of_a_distributed_map_find_their_rows() throws Exception {
+        ResultLine line = run("consort-api", "read", "256", "3", "warm=2000", "meas=1000", "threads=2", SMALL);
+
+        assertTrue(line.number("msgs_s") > 0, line::toString);
+        assertEquals("0", line.text("refused"), line::toString);
+    }
+
+    @Test
+    void a_waiting_member_gets_the_lock_after_its_holder_is_killed() throws Exception {
+        ResultLine line = run("consort-api", "handover", "100", "3", "warm=300", "threads=2", SMALL);
+
+        assertTrue(line.number("handover_ms") > 0, line::toString);
+    }
+
+    @Test
     void protocol_changes_keep_delivery_correct_and_their_pauses_are_counted() throws Exception {
         ResultLine line = run(
                 "consort-api",
