@@ -15,8 +15,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [checkpoints, containers, core, etcd, features, files, kubernetes, ratis, release, repeats, silence, simulation, site,
-                soak, spring, standby, upgrade]
+        suite: [checkpoints, containers, core, etcd, features, files, kubernetes, objects, ratis, release, repeats, silence,
+                simulation, site, soak, spring, standby, upgrade]
     # The scripts install Debian's packages, and the tests create namespaces.
     container: {image: "debian:12", options: --privileged --init}
     steps:
