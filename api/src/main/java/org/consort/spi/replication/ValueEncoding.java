@@ -41,4 +41,15 @@ public interface ValueEncoding {
      */
     @Nullable
     Object read(ByteBuffer in, Type type);
+
+    /**
+     * Returns the bytes to store when a value replaces a stored one. An encoding that skips unknown parts when it reads
+     * adds those parts, so that an older release does not erase what a newer one has written.
+     *
+     * @return {@code written} if there is nothing to add
+     * @throws IllegalArgumentException if unknown parts would be lost
+     */
+    default byte[] keepUnknown(byte[] stored, byte[] written, Type type) {
+        return written;
+    }
 }

@@ -103,7 +103,7 @@ public final class PlainEncoding implements ValueEncoding {
      * encoding.
      */
     public void write(@Nullable Object value, Type type, OutputStream out, Components selected) throws IOException {
-        ValueWriter.write(shape(type), value, out, selected);
+        ValueWriter.write(shape(type), value, out, selected, null);
     }
 
     @Override
@@ -119,12 +119,24 @@ public final class PlainEncoding implements ValueEncoding {
     public @Nullable Object read(ByteBuffer in, Type type, Components selected) {
         try {
             ByteReader fields = ByteReader.of(in);
-            Object value = shape(type).read(new ValueReader(fields, selected));
+            Object value = shape(type).read(new ValueReader(fields, selected, null));
             in.position(fields.position());
             return value;
         } catch (MalformedException | DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("the bytes of a value are invalid: " + e.getMessage(), e);
         }
+    }
+
+    /**
+     * Encodes a value that replaces a stored one, and keeps the components of the stored value that the type does not
+     * have. Supported only by an {@link #evolving} encoding.
+     *
+     * @param stored bytes that {@link #read} accepts
+     * @throws IllegalArgumentException if such components belong to a record within the value, and that record may have
+     *     been changed
+     */
+    public byte[] rewrite(byte[] stored, Object value, Type type) throws IOException {
+        return UnknownParts.rewrite(shape(type), stored, value);
     }
 
     private Shape shape(Type type) {

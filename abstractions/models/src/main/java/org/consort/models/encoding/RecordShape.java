@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.reflect.Array;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,7 +15,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * the number of parts comes first, and each part is {@code name | outline of its type (4 bytes) | length (4 bytes) |
  * value}. A reader can therefore skip unknown parts.
  */
-final class RecordShape implements Shape {
+final class RecordShape implements UnknownParts.Compound {
 
     private final Type generic;
     private final Struct struct;
@@ -150,6 +155,36 @@ final class RecordShape implements Shape {
         for (int i = found.nextClearBit(0); i < values.length; i = found.nextClearBit(i + 1)) {
             values[i] = empty(TypeArguments.raw(struct.parts().get(i).type()));
         }
+    }
+
+    @Override
+    public byte[] keepUnknown(byte[] stored, byte[] written) {
+        SortedMap<String, byte[]> parts = split(stored);
+        parts.keySet().removeAll(positions.keySet());
+        parts.putAll(split(written));
+        ByteWriter out = new ByteWriter().putByte(1).putInt(parts.size());
+        parts.values().forEach(out::putRaw);
+        return out.toBytes();
+    }
+
+    /** Returns the parts of an encoded record, each with its name, outline and length. */
+    private static SortedMap<String, byte[]> split(byte[] record) {
+        SortedMap<String, byte[]> parts = new TreeMap<>();
+        ByteReader in = ByteReader.of(record);
+        in.skip(1 + Integer.BYTES);
+        while (in.hasRemaining()) {
+            int start = in.position();
+            String name = in.getText();
+            in.skip(Integer.BYTES);
+            in.skip(in.getInt());
+            parts.put(name, Arrays.copyOfRange(record, start, in.position()));
+        }
+        return parts;
+    }
+
+    @Override
+    public String typeName() {
+        return generic.getTypeName();
     }
 
     /** Returns the default value for a component that is missing from the encoded record. */

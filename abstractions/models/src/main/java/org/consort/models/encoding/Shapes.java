@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consort.spi.ByteReader;
+import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
@@ -107,16 +109,32 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
     }
 
     private Shape ofStruct(Type type) {
-        return records.computeIfAbsent(type, same -> new RecordShape(type, this));
+        return records.computeIfAbsent(type, same -> new UnknownParts.Tracked(new RecordShape(type, this)));
     }
 
     private Shape other(Type type, String instead) {
         ValueEncoding encoding = fallback.orElseThrow(() -> new IllegalArgumentException("type " + type.getTypeName()
                 + " can't be encoded: " + instead + "; or supply your own encoding or codec"));
-        return new ScalarShapes.Boxed(new Foreign(type, encoding));
+        return new ScalarShapes.Boxed(new UnknownParts.Tracked(new Foreign(type, encoding)));
     }
 
-    private record Foreign(Type type, ValueEncoding encoding) implements Shape {
+    private record Foreign(Type type, ValueEncoding encoding) implements UnknownParts.Compound {
+        @Override
+        public byte[] keepUnknown(byte[] stored, byte[] written) {
+            return new ByteWriter()
+                    .putBytes(encoding.keepUnknown(content(stored), content(written), type))
+                    .toBytes();
+        }
+
+        private static byte[] content(byte[] withLength) {
+            return ByteReader.of(withLength).getBytes(Integer.MAX_VALUE);
+        }
+
+        @Override
+        public String typeName() {
+            return type.getTypeName();
+        }
+
         @Override
         public void write(@Nullable Object value, ValueWriter out) throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();

@@ -8,9 +8,11 @@ final class ValueReader {
 
     final ByteReader fields;
     private Components selected;
+    private final @Nullable UnknownParts unknown;
     private int depth;
 
-    ValueReader(ByteReader fields, Components selected) {
+    ValueReader(ByteReader fields, Components selected, @Nullable UnknownParts unknown) {
+        this.unknown = unknown;
         this.fields = fields;
         this.selected = selected;
     }
@@ -28,6 +30,16 @@ final class ValueReader {
         Object value = shape.read(this);
         selected = outer;
         return value;
+    }
+
+    @Nullable
+    UnknownParts unknown() {
+        return unknown;
+    }
+
+    /** Returns true if the current value is not part of a record or collection. */
+    boolean isOutermost() {
+        return depth == 0;
     }
 
     void enter() {

@@ -14,17 +14,24 @@ final class ValueWriter {
 
     private final ByteStreamWriter out;
     private final Components selected;
+    private final @Nullable UnknownParts unknown;
     private int depth;
 
-    private ValueWriter(OutputStream out, Components selected) {
+    private ValueWriter(OutputStream out, Components selected, @Nullable UnknownParts unknown) {
+        this.unknown = unknown;
         this.out = new ByteStreamWriter(out);
         this.selected = selected;
     }
 
     /** Encodes one value to the stream, and leaves no bytes in the writer's buffer. */
-    static void write(Shape shape, @Nullable Object value, OutputStream stream, Components selected)
+    static void write(
+            Shape shape,
+            @Nullable Object value,
+            OutputStream stream,
+            Components selected,
+            @Nullable UnknownParts unknown)
             throws IOException {
-        ValueWriter writer = new ValueWriter(stream, selected);
+        ValueWriter writer = new ValueWriter(stream, selected, unknown);
         shape.write(value, writer);
         writer.out.drain();
     }
@@ -42,11 +49,21 @@ final class ValueWriter {
     /** Encodes a nested value into its own array. Only the parts selected by {@code within} are written. */
     byte[] encode(Shape shape, @Nullable Object value, Components within) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        ValueWriter nested = new ValueWriter(bytes, within);
+        ValueWriter nested = new ValueWriter(bytes, within, unknown);
         nested.depth = depth;
         shape.write(value, nested);
         nested.out.drain();
         return bytes.toByteArray();
+    }
+
+    @Nullable
+    UnknownParts unknown() {
+        return unknown;
+    }
+
+    /** Returns true if the current value is not part of a record or collection. */
+    boolean isOutermost() {
+        return depth == 0;
     }
 
     void enter() {

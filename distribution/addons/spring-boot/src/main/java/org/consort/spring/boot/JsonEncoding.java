@@ -5,6 +5,9 @@ import java.io.OutputStream;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.consort.spi.replication.TypeArguments;
@@ -136,6 +139,60 @@ final class JsonEncoding implements ValueEncoding {
             return value;
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException("Jackson can't read a " + type.getTypeName() + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Keeps the unknown properties of the outermost bean, and those within its unchanged properties. */
+    @Override
+    public byte[] keepUnknown(byte[] stored, byte[] written, Type type) {
+        try {
+            Object old = mapper.get().tree(stored);
+            Object known = mapper.get().tree(reread(stored, type));
+            Object now = mapper.get().tree(written);
+            if (!(old instanceof Map<?, ?> olds
+                    && known instanceof Map<?, ?> knowns
+                    && now instanceof Map<?, ?> nows)) {
+                return mustKeep("$", old, known, now) ? stored : written;
+            }
+            Map<Object, @Nullable Object> all = new LinkedHashMap<>(nows);
+            for (Object name : olds.keySet()) {
+                boolean keeps = knowns.containsKey(name) || nows.containsKey(name)
+                        ? nows.get(name) != null && mustKeep(name, olds.get(name), knowns.get(name), nows.get(name))
+                        : isIgnored(name, olds, known, type);
+                if (keeps) {
+                    all.put(name, olds.get(name));
+                }
+            }
+            return all.equals(nows) ? written : mapper.get().write(all, Object.class);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(
+                    "Jackson can't update a " + type.getTypeName() + ": " + e.getMessage(), e);
+        }
+    }
+
+    private byte[] reread(byte[] json, Type type) throws IOException {
+        return mapper.get().write(mapper.get().read(json, type), type);
+    }
+
+    /** Returns true if a stored property contains unknown properties. Throws if it has been changed nevertheless. */
+    private static boolean mustKeep(Object name, @Nullable Object old, @Nullable Object known, @Nullable Object now) {
+        boolean hasUnknown = known != null
+                && new JsonLeaves(old).absentFrom(new JsonLeaves(known)).isPresent();
+        if (hasUnknown && !Objects.equals(known, now)) {
+            throw new IllegalArgumentException("the stored property '" + name
+                    + "' contains properties that this release does not know, and the change would lose them");
+        }
+        return hasUnknown;
+    }
+
+    /** Returns false for a property that is read but not written, such as an alias. It would undo the change. */
+    private boolean isIgnored(Object name, Map<?, ?> stored, Object known, Type type) throws IOException {
+        Map<?, ?> without = new LinkedHashMap<>(stored);
+        without.remove(name);
+        try {
+            return known.equals(mapper.get().tree(reread(mapper.get().write(without, Object.class), type)));
+        } catch (IOException | RuntimeException isRequired) {
+            return false;
         }
     }
 

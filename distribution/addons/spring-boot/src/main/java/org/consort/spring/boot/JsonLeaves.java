@@ -49,6 +49,13 @@ final class JsonLeaves {
                 .findFirst();
     }
 
+    /** Returns the first path of this document at which the other document has no value at all. */
+    Optional<String> absentFrom(JsonLeaves other) {
+        return leaves.keySet().stream()
+                .filter(path -> !other.leaves.containsKey(path))
+                .findFirst();
+    }
+
     /** Returns the first path at which both documents have values, but of different types. */
     Optional<String> retypedIn(JsonLeaves other) {
         return leaves.keySet().stream()
