@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -17,6 +18,7 @@ import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.Registration;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.spi.CallbackFuture;
@@ -28,7 +30,7 @@ import org.consort.spi.CallbackFuture;
  *
  * <p>A write that has to wait for the {@linkplain Turns turn} of its row moves to a separate queue for that row, as do
  * all later writes to the row. The writes to other rows continue, since the holder of the turn may be waiting for them.
- * Thread-safe.
+ * The node does not leave the group while a queue exists. Thread-safe.
  */
 final class AsyncWrites {
 
@@ -38,13 +40,20 @@ final class AsyncWrites {
     /** The memory that a queued write takes in addition to its transaction steps. */
     private static final int WRITE_BYTES = 256;
 
+    private static final CompletableFuture<Void> SETTLED = CompletableFuture.completedFuture(null);
+
     private final Semaphore room = new Semaphore(LIMIT_BYTES, true);
 
-    /** Guards {@link #queues}. */
+    /** Guards {@link #queues} and {@link #leaveDelay}. */
     private final Lock lock = new ReentrantLock();
 
     /** The queued writes, by table or row. A queue is in this map exactly while a task is sending its writes. */
     private final Map<QueueId, Deque<Pending<?>>> queues = new HashMap<>();
+
+    private Registration leaveDelay = () -> {};
+
+    /** For each row with unfinished writes, a future that completes when all of them have their outcomes. */
+    private final Map<QueueId, CompletableFuture<Void>> unsettled = new ConcurrentHashMap<>();
 
     /**
      * Identifies the queue of a table or of a single row.
@@ -59,7 +68,8 @@ final class AsyncWrites {
             Runnable check,
             Function<Optional<Row>, T> result,
             Deadline deadline,
-            CompletableFuture<T> future) {
+            CompletableFuture<T> future,
+            CompletableFuture<Void> settled) {
 
         int bytes() {
             return WRITE_BYTES + write.bytes();
@@ -87,20 +97,55 @@ final class AsyncWrites {
      */
     <T> CompletableFuture<T> submit(
             Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, T> result) {
-        Pending<T> pending = new Pending<>(table, write, check, result, Deadline.forRequest(), new CallbackFuture<>());
+        Pending<T> pending = new Pending<>(
+                table,
+                write.fencedBy(table.fence()),
+                check,
+                result,
+                Deadline.forRequest(),
+                new CallbackFuture<>(),
+                new CompletableFuture<>());
         if (!reserve(pending)) {
             return CallbackFuture.failed(new NotExecutedException(
                     Outcome.Reason.BUSY,
                     "the unfinished asynchronous writes of this node take " + (LIMIT_BYTES >> 20)
                             + " MiB: wait for some of their futures before you write more"));
         }
+        track(pending);
         add(new QueueId(table.name(), Optional.empty()), pending);
         return pending.future();
+    }
+
+    /** Lets later calls for the row wait for a write, and also the release of any grant that may guard it. */
+    private void track(Pending<?> pending) {
+        QueueId row = pending.rowQueue();
+        CompletableFuture<Void> all = unsettled.merge(row, pending.settled(), CompletableFuture::allOf);
+        all.thenRun(() -> unsettled.remove(row, all));
+        WriteSet.ofThread().add(pending.settled());
+        pending.write().fence().grants().forEach(grant -> grant.hold().writes().add(pending.settled()));
+    }
+
+    /** Returns a future that completes when the writes to a row that were queued so far have their outcomes. */
+    CompletableFuture<Void> settled(String table, Key row) {
+        return unsettled.isEmpty() ? SETTLED : unsettled.getOrDefault(new QueueId(table, Optional.of(row)), SETTLED);
+    }
+
+    /** Like {@link #settled(String, Key)}, for all rows of a table. */
+    CompletableFuture<Void> settled(String table) {
+        return unsettled.isEmpty()
+                ? SETTLED
+                : CompletableFuture.allOf(unsettled.entrySet().stream()
+                        .filter(row -> row.getKey().table().equals(table))
+                        .map(Map.Entry::getValue)
+                        .toArray(CompletableFuture<?>[]::new));
     }
 
     private void add(QueueId id, Pending<?> pending) {
         lock.lock();
         try {
+            if (queues.isEmpty()) {
+                leaveDelay = delayLeave(pending.table().session().group());
+            }
             boolean isIdle = !queues.containsKey(id);
             queues.computeIfAbsent(id, same -> new ArrayDeque<>()).add(pending);
             if (isIdle) {
@@ -108,6 +153,15 @@ final class AsyncWrites {
             }
         } finally {
             lock.unlock();
+        }
+    }
+
+    private static Registration delayLeave(Group group) {
+        try {
+            return group.delayLeave(limit -> {});
+        } catch (NotExecutedException isLeaving) {
+            // The write is still sent. If a leader or a holder makes it, the release of that grant waits for it.
+            return () -> {};
         }
     }
 
@@ -160,6 +214,9 @@ final class AsyncWrites {
             Optional<Deque<Pending<?>>> writes =
                     Optional.ofNullable(queues.remove(id)).filter(queue -> !queue.isEmpty());
             writes.ifPresent(taken -> queues.put(id, new ArrayDeque<>()));
+            if (queues.isEmpty()) {
+                leaveDelay.close();
+            }
             return writes;
         } finally {
             lock.unlock();
@@ -168,12 +225,9 @@ final class AsyncWrites {
 
     /** Removes as many writes from the head of the queue as fit into one batch, and sends them. */
     private void sendBatch(Deque<Pending<?>> writes, boolean isRowQueue) {
-        // A batch may contain only writes with the same Table object. Views of a map that are fenced by different
-        // grants have different Table objects.
-        Table table = writes.getFirst().table();
-        WriteBatch batch = new WriteBatch(table);
+        WriteBatch batch = new WriteBatch(writes.getFirst().table());
         Deque<Pending<?>> sent = new ArrayDeque<>();
-        while (!writes.isEmpty() && writes.getFirst().table().equals(table)) {
+        while (!writes.isEmpty()) {
             if (!isRowQueue && tryAddToRowQueue(writes.getFirst())) {
                 writes.removeFirst();
                 continue;
@@ -235,6 +289,7 @@ final class AsyncWrites {
             Pending<?> pending = sent.removeFirst();
             bytes += pending.bytes();
             completions.add(() -> pending.complete(outcome));
+            pending.settled().complete(null);
         }
         room.release(bytes);
         ListenerPool.COMPLETIONS.executeAll(completions);
@@ -242,6 +297,7 @@ final class AsyncWrites {
 
     private void fail(Pending<?> pending, Throwable failure) {
         room.release(pending.bytes());
+        pending.settled().complete(null);
         ListenerPool.COMPLETIONS.execute(() -> pending.future().completeExceptionally(failure));
     }
 }

@@ -93,6 +93,19 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
         return out.toByteArray();
     }
 
+    /**
+     * Encodes a value that replaces a stored one, and keeps the stored components that this release does not know.
+     *
+     * @param stored bytes that {@link #decode} accepts
+     */
+    byte[] encodeOver(byte[] stored, T value) {
+        try {
+            return hasHeader() ? encoding.rewrite(stored, type.cast(value), generic) : encode(value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     @Override
     public T decode(byte[] bytes) {
         if (type == String.class) {

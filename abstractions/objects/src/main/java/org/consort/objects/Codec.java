@@ -30,10 +30,12 @@ public interface Codec<T> {
      * Records may also contain optionals, lists, sets and maps. A sealed interface is supported if only records and
      * enums implement it. The bytes never name a class to load.
      *
-     * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored. Missing
-     * ones are empty if they are optionals, lists, sets, maps or arrays, and otherwise zero or null. Decoding throws
-     * {@link IllegalArgumentException}, which names the record, if the type of a component has changed or no component
-     * is left. It also throws for a value of another type, such as a {@code Long} that is read as a {@code Double}.
+     * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored, and
+     * survive a map's {@code compute}, {@code merge} and {@code replace}. Those throw if they would change a record
+     * within the value that has unknown components. Missing ones are empty if they are optionals, lists, sets, maps or
+     * arrays, and otherwise zero or null. Decoding throws {@link IllegalArgumentException}, which names the record, if
+     * the type of a component has changed or no component is left. It also throws for a value of another type, such as
+     * a {@code Long} that is read as a {@code Double}.
      *
      * <p>A sealed interface may be renamed, and may gain and lose subtypes. A subtype must keep its simple name.
      * Decoding throws for a value of an unknown subtype. The keys of a map can't gain or lose components or subtypes.

@@ -45,29 +45,39 @@ public final class DistributedCounter {
         }
     }
 
-    private DistributedCounter(Group group, String name) {
-        this.table = Table.of(group, "objects.counters");
-        this.key = Table.key(name);
+    private DistributedCounter(Table table, Key key) {
+        this.table = table;
+        this.key = key;
     }
 
     /** Returns the group's counter with the given name. */
     public static DistributedCounter of(Group group, String name) {
-        return new DistributedCounter(group, name);
+        return new DistributedCounter(Table.of(group, "objects.counters"), Table.key(name));
+    }
+
+    /** Returns a view whose {@link #get} sends no message, and {@linkplain DistributedMap#local may be stale}. */
+    public DistributedCounter local() {
+        return new DistributedCounter(table.local(), key);
+    }
+
+    /** Returns a view whose writes are {@linkplain DistributedMap#unfenced not fenced}. */
+    public DistributedCounter unfenced() {
+        return new DistributedCounter(table.unfenced(), key);
     }
 
     /** The current value. It includes every update that has completed anywhere before this call. */
     public long get() {
-        return table.read(key).map(Row::number).orElse(0L);
+        return table.lookUp(key).map(Row::number).orElse(0L);
     }
 
     /** Sets the value. */
     public void set(long value) {
-        table.commit(Transaction.builder().put(table.name(), key, bytes(value)));
+        commit(Transaction.builder().put(table.name(), key, bytes(value)));
     }
 
     /** Adds to the value, and returns the new value. */
     public long addAndGet(long delta) {
-        return sum(table.commit(Transaction.builder().add(table.name(), key, delta)));
+        return sum(commit(Transaction.builder().add(table.name(), key, delta)));
     }
 
     /** Adds to the value, and returns the previous value. */
@@ -78,6 +88,11 @@ public final class DistributedCounter {
     /** Adds 1, and returns the new value. Concurrent calls on this object share one entry of the log. */
     public long incrementAndGet() {
         Threads.checkMayWait();
+        if (!table.fence().grants().isEmpty()) {
+            // A fence must not refuse the increments of other threads.
+            return addAndGet(1);
+        }
+        table.awaitWrites(key);
         Batch batch = requireNonNull(open.get());
         long position = batch.size().incrementAndGet();
         while (position < 0) {
@@ -152,6 +167,7 @@ public final class DistributedCounter {
 
     /** Sets the value if the current value equals {@code expected}. Returns true if the value was set. */
     public boolean compareAndSet(long expected, long value) {
+        table.awaitWrites(key);
         // Adding 0 first creates the row if it does not exist, so that the comparison sees the value 0.
         return table.tryCommit(
                 Transaction.builder()
@@ -163,7 +179,12 @@ public final class DistributedCounter {
 
     /** Sets the value to 0, and frees the counter's memory. */
     public void delete() {
-        table.commit(Transaction.builder().delete(table.name(), key));
+        commit(Transaction.builder().delete(table.name(), key));
+    }
+
+    private CommitResult commit(Transaction.Builder steps) {
+        table.awaitWrites(key);
+        return table.submit(steps, Deadline.forRequest()).orThrow();
     }
 
     private static byte[] bytes(long value) {

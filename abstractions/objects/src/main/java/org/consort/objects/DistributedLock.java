@@ -9,14 +9,15 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import org.consort.Group;
 import org.consort.PlainText;
+import org.consort.Registration;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
 
 /**
- * A lock across all members of a group, whose holder may still believe that it owns the lock if its {@link Grant} was
- * lost while it was paused. The group grants the lock to one owner at a time, and rejects the
- * {@linkplain DistributedMap#fencedBy fenced} writes of an earlier owner. Pass the {@link #fencingToken} to other
- * resources, so that they can reject an earlier owner too.
+ * A lock across all members of a group. While a thread holds it, the thread's writes to the group's objects take effect
+ * only if its {@link Grant} is still valid. So a holder that was paused, and has lost the lock without knowing it,
+ * can't overwrite what the next holder has written. Pass the {@link #fencingToken} to other resources, so that they can
+ * reject an earlier holder too.
  *
  * <pre>{@code
  * Lock lock = DistributedLock.of(group, "invoice-42");
@@ -49,7 +50,12 @@ public final class DistributedLock implements Lock {
 
     private record Id(Group group, Key key, boolean isExclusive) {}
 
-    private record Holding(Grant grant, long count) {}
+    private record Holding(Grant grant, Registration fence, long count) {
+
+        Holding plus(int change) {
+            return new Holding(grant, fence, count + change);
+        }
+    }
 
     DistributedLock(Group group, String name, boolean isExclusive) {
         this.table = Table.of(group, "objects.locks");
@@ -94,7 +100,7 @@ public final class DistributedLock implements Lock {
         Holding held = HELD.get().get(id);
         if (held != null) {
             throwIfLost(held.grant());
-            HELD.get().put(id, new Holding(held.grant(), held.count() + 1));
+            HELD.get().put(id, held.plus(1));
             return Optional.of(held.grant());
         }
         LockRequest request = request();
@@ -103,7 +109,7 @@ public final class DistributedLock implements Lock {
         // are waiting for that write lock, so queuing behind them would deadlock.
         Optional<Grant> grant =
                 request.heldLock().isPresent() ? Grant.acquire(target, deadline) : acquireInTurn(target, deadline);
-        grant.ifPresent(granted -> HELD.get().put(id, new Holding(granted, 1)));
+        grant.ifPresent(granted -> HELD.get().put(id, new Holding(granted, granted.fenceThisThread(), 1)));
         return grant;
     }
 
@@ -140,9 +146,9 @@ public final class DistributedLock implements Lock {
     }
 
     /**
-     * Decrements the thread's hold count, and releases the lock when the count reaches zero. Waits until other threads
-     * can acquire the lock. If the group does not answer within three quarters of the suspicion timeout, the release
-     * continues in the background.
+     * Decrements the thread's hold count, and releases the lock when the count reaches zero. The release follows the
+     * thread's asynchronous writes. Waits until other threads can acquire the lock. If the group does not answer within
+     * three quarters of the suspicion timeout, the release continues in the background.
      *
      * @throws LockLostException if this node has detected that the grant was lost before this call. The hold count is
      *     still decremented
@@ -152,9 +158,10 @@ public final class DistributedLock implements Lock {
     public void unlock() {
         Holding held = holding();
         if (held.count() > 1) {
-            HELD.get().put(id, new Holding(held.grant(), held.count() - 1));
+            HELD.get().put(id, held.plus(-1));
         } else {
             HELD.get().remove(id);
+            held.fence().close();
             held.grant().hold().release();
         }
         throwIfLost(held.grant());

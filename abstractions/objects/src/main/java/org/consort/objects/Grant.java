@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.consort.Outcome;
+import org.consort.Registration;
 import org.consort.database.DatabaseError;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -98,6 +99,14 @@ public final class Grant {
      */
     public LockHandle handle() {
         return hold.handle();
+    }
+
+    /**
+     * Fences the calling thread's writes to the group's objects by this grant, until the registration is closed. The
+     * thread that holds a lock, or runs a leader's task, needs no such call. Use it in the threads that work for them.
+     */
+    public Registration fenceThisThread() {
+        return Fence.attach(this);
     }
 
     /** Whether the grant is neither released nor known to be lost. Once false, it stays false. Sends no message. */

@@ -12,6 +12,7 @@ import org.consort.MemberId;
 import org.consort.Registration;
 import org.consort.database.LockHandle;
 import org.consort.internal.PlainTextLogger;
+import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 
 /**
@@ -40,6 +41,7 @@ final class Hold {
      */
     private final CompletableFuture<Void> releaseSent = new CompletableFuture<>();
 
+    private final WriteSet writes = new WriteSet();
     private final Queue<CompletableFuture<Void>> listenerCalls = new ConcurrentLinkedQueue<>();
 
     Hold(Grant.Target target, MemberId member, LockHandle handle) {
@@ -155,7 +157,24 @@ final class Hold {
         })));
     }
 
+    /** Returns the asynchronous writes that this hold fences. */
+    WriteSet writes() {
+        return writes;
+    }
+
+    /** Releases the hold once the asynchronous writes that it may guard have their outcomes, or it is lost. */
     void release() {
+        CompletableFuture<?> written = CompletableFuture.anyOf(
+                CompletableFuture.allOf(writes.settled(), WriteSet.ofThread().settled()), end);
+        if (written.isDone() || Threads.mayWait()) {
+            Blocking.join(written);
+            releaseNow();
+        } else {
+            written.thenRunAsync(this::releaseNow, ListenerPool.WRITERS::execute);
+        }
+    }
+
+    private void releaseNow() {
         check();
         end.complete(Optional.empty());
         session.lease().awaitRelease(giveUp());

@@ -37,7 +37,7 @@ public final class IdGenerator {
     private record Block(AtomicLong used, long last, long size) {}
 
     private IdGenerator(Group group, String name) {
-        this.table = Table.of(group, "objects.ids");
+        this.table = Table.of(group, "objects.ids").unfenced();
         this.key = Table.key(name);
     }
 

@@ -42,8 +42,8 @@ import org.slf4j.Logger;
  *
  * <p>Candidates queue for a {@link DistributedLock fair lock}. When a node leaves the group, its candidates withdraw
  * first, and their tasks have {@code leave.grace.ms} to end. Leadership is a {@link Grant}, so a leader that was paused
- * may still run for a moment after its successor has started. {@linkplain DistributedMap#fencedBy Fence} the writes
- * that must not overlap. This election has nothing to do with the leader of the group's protocol.
+ * may still run for a moment after its successor has started. The task's writes to the group's objects are then
+ * refused. This election has nothing to do with the leader of the group's protocol.
  */
 public final class LeaderElection {
 
@@ -70,14 +70,19 @@ public final class LeaderElection {
         void run(Grant grant) throws Exception;
     }
 
-    private LeaderElection(Group group, String name) {
-        this.table = Table.of(group, "objects.leaders");
-        this.key = Table.key(name);
+    private LeaderElection(Table table, Key key) {
+        this.table = table;
+        this.key = key;
     }
 
     /** Returns the election of this name. A node takes part only when it calls {@link #run}. */
     public static LeaderElection of(Group group, String name) {
-        return new LeaderElection(group, name);
+        return new LeaderElection(Table.of(group, "objects.leaders"), Table.key(name));
+    }
+
+    /** Returns a view whose {@link #leader} sends no message, and {@linkplain DistributedMap#local may be stale}. */
+    public LeaderElection local() {
+        return new LeaderElection(table.local(), key);
     }
 
     /**
@@ -100,15 +105,14 @@ public final class LeaderElection {
     }
 
     /**
-     * Returns the leader according to this member's local replica, which may be out of date. Returns empty if there is
-     * no leader, if the leader is withdrawing, or if this member is not {@linkplain Group.State#ACTIVE active}. Sends
-     * no message.
+     * Returns the leader. Returns empty if there is no leader, if the leader is withdrawing, or if this member is not
+     * {@linkplain Group.State#ACTIVE active}.
      */
     public Optional<MemberId> leader() {
         if (table.session().group().state() != Group.State.ACTIVE) {
             return Optional.empty();
         }
-        return table.get(key, Deadline.forRequest())
+        return table.lookUp(key)
                 .flatMap(Row::writer)
                 .filter(leader -> !table.session().isGone(leader));
     }
@@ -122,7 +126,7 @@ public final class LeaderElection {
         AtomicBoolean isClosed = new AtomicBoolean();
         List<Optional<MemberId>> reported = new ArrayList<>();
         Runnable update = ListenerPool.EVENTS.serial(() -> {
-            Optional<MemberId> leader = leader();
+            Optional<MemberId> leader = local().leader();
             if (!reported.contains(leader) && !isClosed.get()) {
                 reported.clear();
                 reported.add(leader);
@@ -193,7 +197,9 @@ public final class LeaderElection {
                         .orThrow();
                 withdrawn.thenRun(() -> retract(grant));
                 if (!withdrawn.isDone() && grant.isValid()) {
-                    task.run(grant);
+                    try (Registration unused = grant.fenceThisThread()) {
+                        task.run(grant);
+                    }
                     Blocking.join(CompletableFuture.anyOf(withdrawn, interrupted));
                 }
             } catch (Exception e) {

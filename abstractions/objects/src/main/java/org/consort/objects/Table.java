@@ -3,11 +3,10 @@ package org.consort.objects;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
@@ -24,16 +23,15 @@ import org.consort.Outcome;
 import org.consort.PlainText;
 import org.consort.Receipt;
 import org.consort.Registration;
-import org.consort.RejectedException;
 import org.consort.View;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
-import org.consort.database.DatabaseSnapshot;
 import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
+import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -43,15 +41,38 @@ import org.consort.internal.Utf8;
  * A table of the database with blocking methods. A write creates it if it does not exist, and a missing table reads as
  * empty.
  *
- * @param beforeSubmit runs each time before a transaction is sent, and may throw
+ * @param isLocal whether the application's reads may be stale
+ * @param given the grants that fence all writes
+ * @param followsThread whether the grants of the writing thread do so too
  */
-record Table(Session session, String name, Runnable beforeSubmit) {
+record Table(Session session, String name, boolean isLocal, Fence given, boolean followsThread) {
 
     private static final int NAME_LIMIT_BYTES = 256;
-    private static final int PAGE_ROWS = 128;
+    private static final Key ANY_KEY = Key.of(0);
 
     static Table of(Group group, String name) {
-        return new Table(Session.of(group), name, () -> {});
+        return new Table(Session.of(group), name, false, Fence.NONE, true);
+    }
+
+    Table local() {
+        return new Table(session, name, true, given, followsThread);
+    }
+
+    Table unfenced() {
+        return fencedOnlyBy(Fence.NONE);
+    }
+
+    Table fencedOnlyBy(Fence fence) {
+        return new Table(session, name, isLocal, fence, false);
+    }
+
+    Table fencedBy(Grant grant) {
+        return new Table(session, name, isLocal, given.and(new Fence(Set.of(grant))), followsThread);
+    }
+
+    /** Returns the fence of a write that the calling thread makes now. */
+    Fence fence() {
+        return followsThread ? given.andThread(session) : given;
     }
 
     /** Returns the row key for an object that is stored in a single row. */
@@ -111,16 +132,52 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     }
 
     Outcome<CommitResult> submit(Transaction transaction, Deadline deadline) {
+        Fence fence = fence();
+        Transaction guarded = fence.guard(transaction);
         return send(
                 () -> {
-                    beforeSubmit.run();
-                    return database().submit(transaction);
+                    fence.check();
+                    return database().submit(guarded);
                 },
                 deadline);
     }
 
     CommitResult commit(Transaction.Builder steps) {
+        awaitOwnWrites();
         return submit(steps, Deadline.forRequest()).orThrow();
+    }
+
+    /** Waits for the calling thread's asynchronous writes, before a write that may signal that they are done. */
+    void awaitOwnWrites() {
+        awaitWrites(WriteSet.ofThread().settled());
+    }
+
+    /** Waits for this node's asynchronous writes to a row. */
+    void awaitWrites(Key key) {
+        awaitWrites(
+                Turns.isHeld()
+                        ? WriteSet.ofThread().settled()
+                        : session.asyncWrites().settled(name, key));
+    }
+
+    /**
+     * Waits for this node's asynchronous writes to the table. A thread that has a turn waits only for its own, because
+     * those of other threads may be waiting for that turn.
+     */
+    private void awaitWrites() {
+        awaitWrites(
+                Turns.isHeld()
+                        ? WriteSet.ofThread().settled()
+                        : session.asyncWrites().settled(name));
+    }
+
+    private void awaitWrites(CompletableFuture<Void> settled) {
+        if (!settled.isDone() && Threads.mayWait() && !session.await(settled, Deadline.forRequest())) {
+            throw new NotExecutedException(
+                    Outcome.Reason.BLOCKED,
+                    "earlier asynchronous writes have not finished in time; this node is "
+                            + session.group().state() + " " + session.group().stateDetail());
+        }
     }
 
     /**
@@ -131,18 +188,13 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return isCommitted(submit(steps, deadline));
     }
 
-    /**
-     * Deletes the rows of a range that were written on any member before this call.
-     *
-     * @param conditions returns the steps that precede each deletion
-     */
-    void deleteAll(KeyRange range, Supplier<Transaction.Builder> conditions) {
-        read(Key.of(0));
-        Iterator<Row> rows = rows(range, Deadline::forRequest);
+    /** Deletes the rows of a range that were written on any member before this call. */
+    void deleteAll(KeyRange range) {
+        catchUp();
         WriteBatch.sendAll(
                 this,
-                rows,
-                row -> new WriteBatch.Write(row.key(), conditions.get().delete(name, row.key()), 0));
+                new RowPages(this, range),
+                row -> new WriteBatch.Write(row.key(), Transaction.builder().delete(name, row.key()), 0));
     }
 
     /**
@@ -165,8 +217,51 @@ record Table(Session session, String name, Runnable beforeSubmit) {
         return outcome.isDone() ? outcome : notExecuted(outcome);
     }
 
+    /** Reads linearizably, after this node's asynchronous writes to the row. */
     Optional<Row> read(Key key) {
+        awaitWrites(key);
         return read(key, Deadline.forRequest()).orThrow();
+    }
+
+    /** Waits until this node's replica has all writes to the table that were acknowledged or begun here. */
+    void catchUp() {
+        awaitWrites();
+        read(ANY_KEY, Deadline.forRequest()).orThrow();
+    }
+
+    /** Returns true if the application's reads are local. A callback can't wait for the group, so its reads are. */
+    boolean readsLocally() {
+        return isLocal || !Threads.mayWait();
+    }
+
+    /** Reads a row for the application. */
+    Optional<Row> lookUp(Key key) {
+        return readsLocally() ? get(key, Deadline.forRequest()) : read(key);
+    }
+
+    /** Reads the rows of a range for the application. */
+    Iterator<Row> rows(KeyRange range) {
+        if (!readsLocally()) {
+            catchUp();
+        }
+        return new RowPages(this, range);
+    }
+
+    /** Like {@link #rows}. */
+    Stream<Row> scan(KeyRange range) {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows(range), Spliterator.ORDERED), false);
+    }
+
+    /** Counts the rows for the application. */
+    long size() {
+        if (readsLocally()) {
+            // This waits until this node has a replica of the database.
+            get(ANY_KEY, Deadline.forRequest());
+        } else {
+            catchUp();
+        }
+        TableInfo info = database().tables().get(name);
+        return info == null ? 0 : info.rows();
     }
 
     /**
@@ -183,60 +278,6 @@ record Table(Session session, String name, Runnable beforeSubmit) {
     /** Reads a row from this node's local replica. */
     Optional<Row> get(Key key, Deadline deadline) {
         return session.readLocally(() -> database().get(name, key), deadline);
-    }
-
-    /**
-     * Reads this node's replica lazily, in key order. It keeps no snapshot open, so later rows may be newer than
-     * earlier ones.
-     */
-    Stream<Row> scan(KeyRange range, Deadline deadline) {
-        return StreamSupport.stream(
-                Spliterators.spliteratorUnknownSize(rows(range, () -> deadline), Spliterator.ORDERED), false);
-    }
-
-    /** Like {@link #scan}, but obtains a new deadline for each page of rows. */
-    Iterator<Row> rows(KeyRange range, Supplier<Deadline> deadlines) {
-        return new Iterator<>() {
-            private Iterator<Row> page = Collections.emptyIterator();
-            private Optional<Key> from = Optional.of(range.from());
-
-            @Override
-            public boolean hasNext() {
-                if (!page.hasNext() && from.isPresent()) {
-                    KeyRange rest = new KeyRange(from.get(), range.to());
-                    List<Row> rows = session.readLocally(() -> page(rest, PAGE_ROWS), deadlines.get());
-                    from = rows.size() < PAGE_ROWS
-                            ? Optional.empty()
-                            : Optional.of(rows.get(PAGE_ROWS - 1).key().next()).filter(range::contains);
-                    page = rows.iterator();
-                }
-                return page.hasNext();
-            }
-
-            @Override
-            public Row next() {
-                if (!hasNext()) {
-                    throw new NoSuchElementException();
-                }
-                return page.next();
-            }
-        };
-    }
-
-    /** Reads the first row of a range in this node's replica. */
-    Optional<Row> first(KeyRange range, Deadline deadline) {
-        return session.readLocally(() -> page(range, 1), deadline).stream().findFirst();
-    }
-
-    private List<Row> page(KeyRange range, int limit) {
-        try (DatabaseSnapshot snapshot = database().snapshot()) {
-            return snapshot.scan(name, range, limit);
-        } catch (RejectedException e) {
-            if (e.errorCode() != DatabaseError.NO_SUCH_TABLE) {
-                throw e;
-            }
-            return List.of();
-        }
     }
 
     /**

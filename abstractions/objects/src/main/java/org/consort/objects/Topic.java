@@ -47,9 +47,9 @@ public final class Topic<T> {
         default void missed() {}
     }
 
-    private Topic(Group group, String name, Codec<T> codec) {
-        this.table = Table.of(group, "objects.topics");
-        this.key = Table.key(name);
+    private Topic(Table table, Key key, Codec<T> codec) {
+        this.table = table;
+        this.key = key;
         this.codec = requireNonNull(codec, "codec");
     }
 
@@ -60,7 +60,12 @@ public final class Topic<T> {
 
     /** Returns the group's topic with the given name. */
     public static <T> Topic<T> of(Group group, String name, Codec<T> codec) {
-        return new Topic<>(group, name, codec);
+        return new Topic<>(Table.of(group, "objects.topics"), Table.key(name), codec);
+    }
+
+    /** Returns a view whose writes are {@linkplain DistributedMap#unfenced not fenced}. */
+    public Topic<T> unfenced() {
+        return new Topic<>(table.unfenced(), key, codec);
     }
 
     /** Publishes a message. Returns as soon as the group has ordered the message, without waiting for subscribers. */
@@ -87,6 +92,6 @@ public final class Topic<T> {
      * costs nothing. Subscribers still get the messages that were published before, and stay subscribed.
      */
     public void delete() {
-        table.deleteAll(KeyRange.only(key), Transaction::builder);
+        table.deleteAll(KeyRange.only(key));
     }
 }

@@ -44,6 +44,11 @@ record Turns(Table table, Key key) {
      */
     private static final ThreadLocal<Boolean> HAS_TURN = ThreadLocal.withInitial(() -> false);
 
+    /** Returns true if the calling thread has a turn. */
+    static boolean isHeld() {
+        return HAS_TURN.get();
+    }
+
     /**
      * Submits steps that do not depend on an earlier read. Such writes do not conflict with each other, so they share a
      * turn.
@@ -62,6 +67,7 @@ record Turns(Table table, Key key) {
      * runs again after each conflict.
      */
     void update(Function<Optional<Row>, Transaction.Builder> function) {
+        Threads.checkMayWait();
         AtomicLong functionNanos = new AtomicLong();
         Supplier<Transaction.Builder> attempt = () -> {
             Optional<Row> old = table.get(key, Deadline.forRequest());
@@ -70,7 +76,7 @@ record Turns(Table table, Key key) {
             functionNanos.set(System.nanoTime() - startNanos);
             return steps;
         };
-        Outcome<CommitResult> outcome = table.submit(attempt.get().ifNoTurn(table.name(), key), Deadline.forRequest());
+        Outcome<CommitResult> outcome = table.submit(first(attempt).ifNoTurn(table.name(), key), Deadline.forRequest());
         boolean mustQueue = outcome.isRejected(DatabaseError.LOCKED) || outcome.isRejected(DatabaseError.CONFLICT);
         for (int i = 1; mustQueue && i < ATTEMPTS; i++) {
             Duration lease = Collections.min(List.of(MIN_TURN.plusNanos(2 * functionNanos.get()), MAX_TURN));
@@ -80,6 +86,22 @@ record Turns(Table table, Key key) {
             mustQueue = outcome.isRejected(DatabaseError.CONFLICT);
         }
         outcome.orThrow();
+    }
+
+    /**
+     * Makes the first attempt, which reads a row that may be stale. The commit detects that, but an exception prevents
+     * the commit. So an exception counts only if the row was current.
+     */
+    private Transaction.Builder first(Supplier<Transaction.Builder> attempt) {
+        Optional<Long> revision = table.get(key, Deadline.forRequest()).map(Row::revision);
+        try {
+            return attempt.get();
+        } catch (RuntimeException e) {
+            if (revision.equals(table.read(key).map(Row::revision))) {
+                throw e;
+            }
+            return attempt.get();
+        }
     }
 
     private Outcome<CommitResult> inTurn(LockRequest request, Supplier<List<TransactionStep>> prepare) {

@@ -58,8 +58,8 @@ public final class WorkQueue<T> {
     private final Codec<T> codec;
     private final Key prefix;
 
-    private WorkQueue(Group group, String name, Codec<T> codec) {
-        this.table = Table.of(group, "objects.queues");
+    private WorkQueue(Table table, String name, Codec<T> codec) {
+        this.table = table;
         this.name = name;
         this.codec = requireNonNull(codec, "codec");
         this.prefix = Table.prefix(name);
@@ -72,7 +72,17 @@ public final class WorkQueue<T> {
 
     /** Returns the group's work queue with the given name. */
     public static <T> WorkQueue<T> of(Group group, String name, Codec<T> codec) {
-        return new WorkQueue<>(group, name, codec);
+        return new WorkQueue<>(Table.of(group, "objects.queues"), name, codec);
+    }
+
+    /** Returns a view whose {@link #size} sends no message, and {@linkplain DistributedMap#local may be stale}. */
+    public WorkQueue<T> local() {
+        return new WorkQueue<>(table.local(), name, codec);
+    }
+
+    /** Returns a view whose writes are {@linkplain DistributedMap#unfenced not fenced}. */
+    public WorkQueue<T> unfenced() {
+        return new WorkQueue<>(table.unfenced(), name, codec);
     }
 
     /** Adds an item behind all items that were added on any member before this call. */
@@ -96,8 +106,7 @@ public final class WorkQueue<T> {
      * to that number.
      */
     public long size() {
-        table.read(prefix);
-        return table.scan(KeyRange.prefix(prefix), Deadline.forRequest()).count();
+        return table.scan(KeyRange.prefix(prefix)).count();
     }
 
     /**
@@ -106,7 +115,7 @@ public final class WorkQueue<T> {
      * waiting.
      */
     public void delete() {
-        table.deleteAll(KeyRange.prefix(prefix), Transaction::builder);
+        table.deleteAll(KeyRange.prefix(prefix));
     }
 
     private Optional<Item> poll(Deadline deadline) throws InterruptedException {
@@ -144,11 +153,14 @@ public final class WorkQueue<T> {
      * queue.
      */
     private CompletableFuture<Optional<Item>> sendClaim() {
+        Fence fence = table.fence();
+        fence.check();
         // Delay the node's leave while it has a claimed item, because an item that is in progress when its node leaves
         // would be processed twice.
         Registration leaveDelay = table.session().group().delayLeave(limit -> {});
         CompletableFuture<Outcome<Optional<Item>>> answer = new CompletableFuture<>();
-        Transaction claim = Transaction.builder().claim(table.name(), prefix).build();
+        Transaction claim =
+                fence.guard(Transaction.builder().claim(table.name(), prefix).build());
         Outcome.of(table.database().submit(claim)).thenAccept(outcome -> {
             Outcome<Optional<Item>> item =
                     outcome.map(result -> result.rows().get(0).map(row -> new Item(row, leaveDelay)));
@@ -196,8 +208,10 @@ public final class WorkQueue<T> {
          */
         public boolean ack() {
             if (!isAcknowledged && !isClosed) {
+                table.awaitOwnWrites();
+                Fence fence = table.fence();
                 isAcknowledged = Table.isCommitted(table.send(
-                        () -> ifClaimed(steps -> steps.delete(table.name(), row.key())), Deadline.forRequest()));
+                        () -> ifClaimed(fence, steps -> steps.delete(table.name(), row.key())), Deadline.forRequest()));
                 leaveDelay.close();
             }
             return isAcknowledged;
@@ -238,19 +252,20 @@ public final class WorkQueue<T> {
         }
 
         private CompletableFuture<Void> requeue() {
-            return table.session().sendUntilAnswered(() -> ifClaimed(steps -> steps.requeue(table.name(), row.key())));
+            return table.session()
+                    .sendUntilAnswered(() -> ifClaimed(Fence.NONE, steps -> steps.requeue(table.name(), row.key())));
         }
 
-        private CompletableFuture<CommitResult> ifClaimed(UnaryOperator<Transaction.Builder> steps) {
+        private CompletableFuture<CommitResult> ifClaimed(Fence fence, UnaryOperator<Transaction.Builder> steps) {
             // Fail if this node has rejoined since the claim. The new incarnation may have another history, in which
             // this key and revision belong to another item.
             if (!row.writer().equals(Optional.of(table.session().group().self()))) {
                 return ValueFuture.failed(
                         new Outcome.Rejected<>(DatabaseError.CONFLICT, "the worker's member was excluded"));
             }
-            return table.database()
-                    .submit(steps.apply(Transaction.builder().ifRevision(table.name(), row.key(), row.revision()))
-                            .build());
+            fence.check();
+            Transaction.Builder unchanged = Transaction.builder().ifRevision(table.name(), row.key(), row.revision());
+            return table.database().submit(fence.guard(steps.apply(unchanged).build()));
         }
     }
 }

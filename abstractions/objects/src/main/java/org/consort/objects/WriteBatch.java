@@ -44,10 +44,14 @@ final class WriteBatch {
     /**
      * The steps that write one row without an earlier read. Either each write of a batch returns one row, or none does.
      */
-    record Write(Key key, List<TransactionStep> steps, int valueBytes) {
+    record Write(Key key, List<TransactionStep> steps, int valueBytes, Fence fence) {
 
         Write(Key key, Transaction.Builder steps, int valueBytes) {
-            this(key, steps.build().steps(), valueBytes);
+            this(key, steps.build().steps(), valueBytes, Fence.NONE);
+        }
+
+        Write fencedBy(Fence other) {
+            return new Write(key, steps, valueBytes, other);
         }
 
         /** Returns the number of transaction steps, including the step that checks the row's turn. */
@@ -75,9 +79,10 @@ final class WriteBatch {
     static <T> void sendAll(Table table, Iterator<T> sources, Function<T, Write> toWrite) {
         Threads.checkMayWait();
         Progress progress = new Progress();
+        Fence fence = table.fence();
         WriteBatch batch = new WriteBatch(table);
         while (sources.hasNext()) {
-            Write write = toWrite.apply(sources.next());
+            Write write = toWrite.apply(sources.next()).fencedBy(fence);
             while (!batch.tryAdd(write)) {
                 batch.send(progress);
                 batch = new WriteBatch(table);
@@ -117,13 +122,17 @@ final class WriteBatch {
      * counters have no listeners.
      */
     boolean tryAdd(Write write) {
-        boolean fits = steps + write.stepCount() <= Transaction.MAX_STEPS && bytes + write.bytes() <= LIMIT_BYTES;
+        boolean hasOtherFence =
+                writes.isEmpty() || !writes.get(writes.size() - 1).fence().equals(write.fence());
+        int stepCount =
+                write.stepCount() + (hasOtherFence ? write.fence().grants().size() : 0);
+        boolean fits = steps + stepCount <= Transaction.MAX_STEPS && bytes + write.bytes() <= LIMIT_BYTES;
         if (!writes.isEmpty() && !(fits && (write.isAddition() || !keys.contains(write.key())))) {
             return false;
         }
         keys.add(write.key());
         writes.add(write);
-        steps += write.stepCount();
+        steps += stepCount;
         bytes += write.bytes();
         return true;
     }
@@ -153,7 +162,7 @@ final class WriteBatch {
     /** Sends some of the writes. Returns false if it stopped at a write that would have to wait for its turn. */
     private boolean send(List<Write> part, boolean waits, Consumer<List<Outcome<Optional<Row>>>> receiver) {
         Outcome<CommitResult> outcome = submit(part, waits);
-        if (part.size() > 1 && mayFailInPart(outcome)) {
+        if (part.size() > 1 && mayFailInPart(part, outcome)) {
             return send(part.subList(0, part.size() / 2), waits, receiver)
                     && send(part.subList(part.size() / 2, part.size()), waits, receiver);
         } else if (!waits && outcome.isRejected(DatabaseError.LOCKED)) {
@@ -169,7 +178,11 @@ final class WriteBatch {
     }
 
     /** Returns true if a transaction failed without effect, for a reason that may apply to only some of its writes. */
-    private static boolean mayFailInPart(Outcome<?> outcome) {
+    private static boolean mayFailInPart(List<Write> part, Outcome<?> outcome) {
+        if (outcome.isRejected(DatabaseError.STALE_TOKEN)) {
+            return part.stream()
+                    .anyMatch(write -> !write.fence().equals(part.get(0).fence()));
+        }
         return outcome instanceof Outcome.Rejected
                 || outcome instanceof Outcome.NotExecuted<?> refused && refused.reason() == Outcome.Reason.TOO_LARGE;
     }
@@ -181,14 +194,22 @@ final class WriteBatch {
     private Outcome<CommitResult> submit(List<Write> part, boolean waits) {
         try {
             if (waits && part.size() == 1) {
-                return new Turns(table, part.get(0).key()).write(part.get(0).steps());
+                Write only = part.get(0);
+                return new Turns(table.fencedOnlyBy(only.fence()), only.key()).write(only.steps());
             }
             List<TransactionStep> all = new ArrayList<>();
+            Set<Grant> grants = new HashSet<>();
+            Fence previous = Fence.NONE;
             for (Write write : part) {
+                if (!write.fence().equals(previous)) {
+                    previous = write.fence();
+                    grants.addAll(previous.grants());
+                }
                 all.add(new TransactionStep.IfNoTurn(table.name(), write.key()));
                 all.addAll(write.steps());
             }
-            return table.submit(new Transaction(all, Optional.empty(), false), Deadline.forRequest());
+            return table.fencedOnlyBy(new Fence(grants))
+                    .submit(new Transaction(all, Optional.empty(), false), Deadline.forRequest());
         } catch (ConsortException e) {
             return e.outcome();
         }

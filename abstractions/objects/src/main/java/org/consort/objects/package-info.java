@@ -6,9 +6,17 @@
  * on one member or on many. Creating an object sends no message. Names have 1 to 256 bytes of UTF-8, without the
  * character NUL. No argument may be null.
  *
- * <p><b>Threads.</b> All objects are thread-safe. Methods that send a request to the group and do not return a future
- * are blocking, so they throw {@link IllegalStateException} in a callback of a group. The listeners in this package
- * share a pool of threads, and may block. All these threads are daemons.
+ * <p><b>Fencing.</b> While a thread holds a lock or runs a leader's task, its writes to the objects of that group take
+ * effect only if the {@link org.consort.objects.Grant} is still valid. Otherwise they throw
+ * {@link org.consort.RejectedException} with {@link org.consort.database.DatabaseError#STALE_TOKEN}. So no write of one
+ * holder is ordered after the grant to the next. The views {@code unfenced()} turn this off. Other writes throw
+ * {@link IllegalStateException} if the thread holds more than 4,000 locks.
+ *
+ * <p><b>Reads</b> are linearizable, except through the views {@code local()}, and in a callback of a group.
+ *
+ * <p><b>Threads.</b> All objects are thread-safe. Methods that write and do not return a future are blocking, so they
+ * throw {@link IllegalStateException} in a callback of a group. The listeners in this package share a pool of threads,
+ * and may block. All these threads are daemons.
  *
  * <p><b>Errors.</b> A method waits while the node joins or rejoins, and while the group is busy or blocked. A method
  * that has no timeout and does not wait for another caller ignores interrupts, and gives up when a request takes 30
@@ -20,13 +28,13 @@
  * <p><b>Asynchronous writes.</b> Methods whose names end in {@code Async} encode their arguments, and return a future.
  * The asynchronous writes of this node to one key of a map, or to one counter, take effect in the order of the calls.
  * Writes to different keys may overtake each other, and share entries of the log. Each write succeeds or fails
- * independently, with the same exceptions as a blocking write. A read or a blocking write is ordered after an
- * asynchronous write only if its future has completed, and closing the node does not wait for unfinished asynchronous
- * writes. Cancelling a future does not withdraw the write. Futures complete on a pool of threads, in any order. Their
- * dependent stages may block. Other futures in this JVM then wait up to a quarter of a second for another thread, and
- * longer if all 64 threads are busy: give slow stages an executor of their own. If the unfinished writes take 16 MiB, a
- * call waits for room. After 30 seconds, or immediately in a callback of a group, its future fails with
- * {@link org.consort.Outcome.Reason#BUSY}.
+ * independently, with the same exceptions as a blocking write. A later read or blocking write of the key waits for
+ * them, and so does closing the node. A thread's writes also precede its next release of a lock or permit, and its next
+ * blocking write to a queue, topic or latch. Cancelling a future does not withdraw the write. Futures complete on a
+ * pool of threads, in any order. Their dependent stages may block. Other futures in this JVM then wait up to a quarter
+ * of a second for another thread, and longer if all 64 threads are busy: give slow stages an executor of their own. If
+ * the unfinished writes take 16 MiB, a call waits for room. After 30 seconds, or immediately in a callback of a group,
+ * its future fails with {@link org.consort.Outcome.Reason#BUSY}.
  *
  * <p><b>Timeouts.</b> A method with a timeout reports an unreachable group as a timeout. It gives the group up to one
  * second for the first answer, even if the timeout is shorter.

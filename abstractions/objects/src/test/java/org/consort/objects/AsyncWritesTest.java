@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -125,7 +126,7 @@ class AsyncWritesTest {
         }
 
         assertEquals(Optional.of(20), map.removeAsync("other").get(30, TimeUnit.SECONDS));
-        assertEquals(0, map.get("k"));
+        assertEquals(0, map.local().get("k"));
 
         database.unlock(turn).join();
         IntStream.rangeClosed(21, 40).forEach(i -> waiting.add(map.putAsync("k", i)));
@@ -153,13 +154,14 @@ class AsyncWritesTest {
     @Test
     void each_batched_write_keeps_the_fence_time_to_live_and_key_type_of_its_map_view() {
         DistributedLock lock = DistributedLock.of(group, "x");
-        lock.lock();
         map.put("kept", 0);
-        var gate = holdBackWrites();
-        var fenced = map.fencedBy(lock.grant()).putAsync("fenced", 1);
+        var gate = Caller.start(this::holdBackWrites).join();
+        lock.lock();
+        var fenced = map.putAsync("fenced", 1);
         var otherKey = DistributedMap.of(group, "m", Long.class, Integer.class).putAsync(1L, 2);
-        var expiring = map.withTimeToLive(Duration.ofMillis(1)).putAsync("expiring", 3);
-        lock.unlock();
+        var expiring = map.unfenced().withTimeToLive(Duration.ofMillis(1)).putAsync("expiring", 3);
+        database.unlock(lock.grant().handle()).join();
+        assertThrows(LockLostException.class, lock::unlock);
 
         gate.complete(null);
 
@@ -168,6 +170,73 @@ class AsyncWritesTest {
         expiring.join();
         Caller.awaitRows(group, "map.m", 1);
         assertEquals(Map.of("kept", 0), map);
+    }
+
+    /** Runs a call whose asynchronous writes are held back until the call has returned or waits. */
+    private <T> T withSlowWrites(Callable<T> call) {
+        var gate = holdBackWrites();
+        Caller<T> caller = Caller.start(call);
+        Await.real(30_000)
+                .until(
+                        "it waits",
+                        () -> caller.result().isDone()
+                                || Stream.of(caller.thread().getStackTrace())
+                                                .anyMatch(frame ->
+                                                        frame.getMethodName().matches("awaitWrites|release"))
+                                        && caller.thread().getState() != Thread.State.RUNNABLE);
+        gate.complete(null);
+        return caller.join();
+    }
+
+    @Test
+    void later_reads_and_blocking_writes_follow_an_asynchronous_write() {
+        List<Callable<Object>> calls = List.of(
+                () -> map.get("k"),
+                () -> map.put("k", 0),
+                () -> map.merge("k", 0, Integer::sum),
+                () -> map.values().stream().reduce(0, Integer::sum),
+                () -> {
+                    Topic.of(group, "done", String.class).publish("k");
+                    return map.local().get("k");
+                });
+        for (int i = 0; i < calls.size(); i++) {
+            int value = i + 1;
+            assertEquals(value, withSlowWrites(() -> {
+                map.putAsync("k", value);
+                return calls.get(value - 1).call();
+            }));
+        }
+    }
+
+    @Test
+    void lock_is_released_after_the_asynchronous_writes_under_it_also_those_of_other_threads() {
+        DistributedLock lock = DistributedLock.of(group, "x");
+
+        Map<String, Integer> afterUnlock = withSlowWrites(() -> {
+            lock.lock();
+            var fenced = map.fencedBy(lock.grant());
+            map.unfenced().putAsync("own", 1);
+            Caller.start(() -> fenced.putAsync("other", 2)).join();
+            lock.unlock();
+            return Map.copyOf(map.local());
+        });
+
+        assertEquals(Map.of("own", 1, "other", 2), afterUnlock);
+    }
+
+    @Test
+    void node_leaves_after_its_asynchronous_writes() {
+        Group b = consort.start("b");
+        consort.awaitView("a", "b");
+        var gate = holdBackWrites();
+        map.putAsync("k", 1);
+
+        CompletableFuture<Void> left = group.leave();
+        b.readPoint().join();
+        gate.complete(null);
+        left.join();
+
+        assertEquals(Map.of("k", 1), DistributedMap.of(b, "m", String.class, Integer.class));
     }
 
     @Test

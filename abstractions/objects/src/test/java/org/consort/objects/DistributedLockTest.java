@@ -173,7 +173,7 @@ class DistributedLockTest {
         consort.pause("a");
         Caller<String> duringPause = Caller.start(() -> fenced.put("owner", "a, paused"));
         lock("b").lock();
-        map("b").fencedBy(lock("b").grant()).put("owner", "b");
+        map("b").unfenced().fencedBy(lock("b").grant()).put("owner", "b");
         assertFalse(held.isHeldByCurrentThread());
         consort.resume("a");
         consort.awaitView("a", "b", "c");

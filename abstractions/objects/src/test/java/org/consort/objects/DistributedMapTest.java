@@ -52,6 +52,21 @@ class DistributedMapTest {
     }
 
     @Test
+    void compute_merge_and_replace_keep_the_components_that_their_release_does_not_know() {
+        record Old(int x) {}
+        var current = DistributedMap.of(consort.group("a"), "p", String.class, Point.class);
+        var old = DistributedMap.of(consort.group("b"), "p", String.class, Old.class);
+        current.put("k", new Point(0, List.of("kept")));
+
+        old.compute("k", (key, point) -> new Old(point.x() + 1));
+        old.merge("k", new Old(1), (one, other) -> new Old(one.x() + other.x()));
+        assertEquals(new Old(2), old.replace("k", new Old(3)));
+        assertTrue(old.replace("k", new Old(3), new Old(4)));
+
+        assertEquals(new Point(4, List.of("kept")), current.get("k"));
+    }
+
+    @Test
     void compute_function_may_mutate_and_return_the_old_value() {
         Map<String, byte[]> map = DistributedMap.of(consort.group("a"), "b", String.class, byte[].class);
         map.put("k", new byte[1]);
@@ -67,14 +82,6 @@ class DistributedMapTest {
         map("a").put("k", 1L);
         assertFalse(map("a").values().removeIf(value -> map("b").put("k", 2L) != null));
         assertEquals(2, map("a").get("k"));
-    }
-
-    @Test
-    void local_reads_succeed_while_the_member_is_cut_off_from_the_group() {
-        map("c").put("k", 1L);
-        consort.pause("c");
-        assertEquals(Map.of("k", 1L), map("c"));
-        assertEquals(1, map("c").get("k"));
     }
 
     @Test
@@ -215,8 +222,8 @@ class DistributedMapTest {
         assertTrue(after.containsValue(read) && after.entrySet().contains(Map.entry("k", read)));
         assertFalse(after.replace("k", next, next));
         assertTrue(after.replace("k", read, next));
-        assertFalse(before.remove("k", new V1.Cart(null, 1, List.of())));
-        assertTrue(before.remove("k", new V1.Cart(null, 2, List.of())));
+        assertFalse(before.remove("k", new V1.Cart("ann", 1, List.of())));
+        assertTrue(before.remove("k", new V1.Cart("ann", 2, List.of())));
     }
 
     @Test

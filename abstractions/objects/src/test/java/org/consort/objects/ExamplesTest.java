@@ -151,9 +151,8 @@ class ExamplesTest {
         DistributedLock lock = DistributedLock.of(group, "account-7");
         lock.lock();
         try {
-            lock.grant().onLost(why -> stopWork());
             long balance = balances.getOrDefault("7", 0L);
-            balances.fencedBy(lock.grant()).put("7", balance + 100);
+            balances.put("7", balance + 100);
         } finally {
             lock.unlock();
         }
@@ -174,9 +173,5 @@ class ExamplesTest {
 
     private void send(String address) {
         output.add(address);
-    }
-
-    private void stopWork() {
-        output.add("lost");
     }
 }

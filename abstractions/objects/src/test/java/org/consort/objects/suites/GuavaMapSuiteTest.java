@@ -11,8 +11,9 @@ import junit.framework.TestSuite;
 import org.consort.junit.ConsortExtension;
 import org.consort.objects.DistributedMap;
 import org.junit.internal.runners.JUnit38ClassRunner;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.junit.runner.Request;
 
 /** Runs Guava's contract tests for {@code ConcurrentMap} and its views against the distributed map. */
@@ -21,13 +22,14 @@ class GuavaMapSuiteTest {
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(1);
 
-    @Test
-    void distributed_map_passes_the_concurrent_map_contract_tests() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void distributed_map_passes_the_concurrent_map_contract_tests(boolean isLocal) {
         TestSuite suite = ConcurrentMapTestSuiteBuilder.using(new TestStringMapGenerator() {
                     @Override
                     protected Map<String, String> create(Map.Entry<String, String>[] entries) {
-                        Map<String, String> map =
-                                DistributedMap.of(consort.group("a"), "m", String.class, String.class);
+                        var whole = DistributedMap.of(consort.group("a"), "m", String.class, String.class);
+                        Map<String, String> map = isLocal ? whole.local() : whole;
                         map.clear();
                         Stream.of(entries).forEach(entry -> map.put(entry.getKey(), entry.getValue()));
                         return map;

@@ -55,7 +55,8 @@ public final class ConsortLockProvider implements ExtensibleLockProvider {
     /** Creates a provider. All providers of a group share their locks. */
     public ConsortLockProvider(Group group) {
         this.group = group;
-        this.grants = DistributedMap.of(group, "shedlock", Codec.of(String.class), Grant.CODEC);
+        this.grants = DistributedMap.of(group, "shedlock", Codec.of(String.class), Grant.CODEC)
+                .unfenced();
     }
 
     @Override

@@ -268,7 +268,8 @@ final class Candidates implements SmartInitializingSingleton, SmartLifecycle {
 
         private boolean isLedElsewhere() {
             try {
-                return election.leader()
+                return election.local()
+                        .leader()
                         .filter(leader -> !leader.equals(group.self()))
                         .isPresent();
             } catch (NotExecutedException hasJustLeft) {

@@ -6,6 +6,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.aopalliance.intercept.MethodInvocation;
+import org.consort.Registration;
 import org.consort.objects.Grant;
 
 /** One period of leadership, and the calls of {@link IfLeader} methods that run in it. Thread-safe. */
@@ -28,7 +29,7 @@ final class Term {
         if (!enter()) {
             return false;
         }
-        try {
+        try (Registration unused = grant.fenceThisThread()) {
             invocation.proceed();
             return true;
         } finally {

@@ -15,10 +15,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.RejectedException;
 import org.consort.database.Database;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
 import org.consort.junit.ConsortExtension;
+import org.consort.objects.DistributedCounter;
 import org.consort.objects.Grant;
 import org.consort.objects.LeaderElection;
 import org.consort.processes.Await;
@@ -128,6 +130,25 @@ class CandidatesTest {
                 "a granted, a leads, job starts, a ends, job ends, a revoked, b granted, b leads",
                 String.join(", ", EVENTS));
         assertTrue(waiting.get());
+    }
+
+    @Test
+    void writes_of_an_if_leader_method_are_refused_after_leadership_is_lost() throws Exception {
+        Group group = consort.group("a");
+        Billing a = applications.start(group, Billing.class).getBean(Billing.class);
+        await("a leads");
+        Database database = group.get(Database.class);
+
+        a.run(() -> {
+            LockInfo held = database.locks().join().get(0);
+            database.unlock(new LockHandle(held.lock(), held.token().orElseThrow()))
+                    .join();
+            assertThrows(RejectedException.class, DistributedCounter.of(group, "invoices")::incrementAndGet);
+            EVENTS.add("refused");
+        });
+
+        Thread.interrupted();
+        assertTrue(EVENTS.contains("refused"));
     }
 
     @Test

@@ -1,10 +1,10 @@
 package org.consort.spring.boot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import java.net.URI;
 import java.util.List;
@@ -64,6 +64,13 @@ class JsonEncodingTest {
         }
 
         record Order(long id) {}
+
+        public static class Shop {
+            @JsonAlias("title")
+            public String name;
+
+            public Cart cart;
+        }
     }
 
     static class New {
@@ -80,6 +87,11 @@ class JsonEncodingTest {
         }
 
         record Order(long id, Map<String, Object> notes) {}
+
+        public static class Shop {
+            public String title;
+            public Cart cart = new Cart();
+        }
     }
 
     public static class Basket extends Old.Cart {}
@@ -109,12 +121,39 @@ class JsonEncodingTest {
         assertEquals(cart.getShop(), after.get("k").getShop());
         assertTrue(before.replace("k", before.get("k"), before.get("k")));
         assertEquals("ann", after.get("k").getOwner());
-        assertNull(after.get("k").getShop());
+        assertEquals(cart.getShop(), after.get("k").getShop());
         assertRefused(
                 "Basket",
                 () -> DistributedMap.of(group, "carts", String.class, Basket.class)
                         .get("k"));
         assertRefused("Cart", () -> DistributedMap.of(group, "keys", Old.Cart.class, String.class));
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {Jackson2.class, Jackson3.class})
+    void update_keeps_unknown_properties_drops_aliases_and_refuses_to_change_an_inner_bean_that_has_some(
+            Class<?> mapper) {
+        Group group = applications.start("", mapper).getBean(Group.class);
+        var before = DistributedMap.of(group, "shops", String.class, Old.Shop.class);
+        var after = DistributedMap.of(group, "shops", String.class, New.Shop.class);
+        New.Shop shop = new New.Shop();
+        shop.title = "first";
+        shop.cart.setShop(URI.create("urn:shop"));
+        after.put("k", shop);
+
+        before.compute("k", (key, old) -> {
+            old.name = "second";
+            return old;
+        });
+
+        assertEquals("second", before.get("k").name);
+        assertEquals(shop.cart.getShop(), after.get("k").cart.getShop());
+        assertRefused(
+                "'cart'",
+                () -> before.compute("k", (key, old) -> {
+                    old.cart.setOwner("bob");
+                    return old;
+                }));
     }
 
     @ParameterizedTest

@@ -1,0 +1,209 @@
+package org.consort.objects;
+
+import java.util.AbstractCollection;
+import java.util.AbstractMap.SimpleEntry;
+import java.util.AbstractSet;
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Map.Entry;
+import java.util.Optional;
+import java.util.Set;
+import java.util.Spliterator;
+import java.util.Spliterators;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.Row;
+import org.consort.database.Transaction;
+
+/** The keys, entries and values of a {@link DistributedMap}, as collections that read and write through to it. */
+final class MapViews<K, V> {
+
+    private final Map<K, V> map;
+    private final Table table;
+    private final MapEncoding<K, V> encoding;
+
+    MapViews(Map<K, V> map, Table table, MapEncoding<K, V> encoding) {
+        this.map = map;
+        this.table = table;
+        this.encoding = encoding;
+    }
+
+    Set<K> keySet() {
+        return new SetView<>(row -> encoding.key(row.key())) {
+            @Override
+            public boolean contains(Object key) {
+                return map.containsKey(key);
+            }
+
+            @Override
+            public boolean remove(Object key) {
+                return map.remove(key) != null;
+            }
+        };
+    }
+
+    Set<Entry<K, V>> entrySet() {
+        return new SetView<>(WriteThroughEntry::new) {
+            @Override
+            public boolean contains(Object other) {
+                return other instanceof Entry<?, ?> entry
+                        && table.lookUp(encoding.key(entry.getKey()))
+                                .filter(encoding.hasValue(entry.getValue()))
+                                .isPresent();
+            }
+
+            @Override
+            public boolean remove(Object other) {
+                return other instanceof Entry<?, ?> entry && map.remove(entry.getKey(), entry.getValue());
+            }
+        };
+    }
+
+    Collection<V> values() {
+        return new AbstractCollection<>() {
+            @Override
+            public Iterator<V> iterator() {
+                return new RowIterator<>(encoding::value);
+            }
+
+            @Override
+            public boolean contains(Object value) {
+                return map.containsValue(value);
+            }
+
+            @Override
+            public boolean remove(Object value) {
+                return removeRows(encoding.hasValue(value), 1);
+            }
+
+            @Override
+            public boolean removeIf(Predicate<? super V> filter) {
+                return removeRows(row -> filter.test(encoding.value(row)), Long.MAX_VALUE);
+            }
+
+            @Override
+            public Spliterator<V> spliterator() {
+                return concurrent(iterator());
+            }
+
+            @Override
+            public int size() {
+                return map.size();
+            }
+
+            @Override
+            public void clear() {
+                map.clear();
+            }
+        };
+    }
+
+    /**
+     * Returns a spliterator of unknown size. The default spliterator assumes that the size does not change during
+     * iteration.
+     */
+    private static <E> Spliterator<E> concurrent(Iterator<E> elements) {
+        return Spliterators.spliteratorUnknownSize(elements, Spliterator.CONCURRENT | Spliterator.NONNULL);
+    }
+
+    private abstract class SetView<E> extends AbstractSet<E> {
+
+        private final Function<Row, E> element;
+
+        SetView(Function<Row, E> element) {
+            this.element = element;
+        }
+
+        @Override
+        public Iterator<E> iterator() {
+            return new RowIterator<>(element);
+        }
+
+        @Override
+        public boolean removeIf(Predicate<? super E> filter) {
+            return removeRows(row -> filter.test(element.apply(row)), Long.MAX_VALUE);
+        }
+
+        @Override
+        public Spliterator<E> spliterator() {
+            return concurrent(iterator());
+        }
+
+        @Override
+        public int size() {
+            return map.size();
+        }
+
+        @Override
+        public void clear() {
+            map.clear();
+        }
+    }
+
+    private final class RowIterator<E> implements Iterator<E> {
+
+        private final Iterator<Row> rows = table.rows(KeyRange.all());
+        private final Function<Row, E> element;
+        private Optional<Key> last = Optional.empty();
+
+        RowIterator(Function<Row, E> element) {
+            this.element = element;
+        }
+
+        @Override
+        public boolean hasNext() {
+            return rows.hasNext();
+        }
+
+        @Override
+        public E next() {
+            Row row = rows.next();
+            last = Optional.of(row.key());
+            return element.apply(row);
+        }
+
+        @Override
+        public void remove() {
+            Key key = last.orElseThrow(() -> new IllegalStateException("call next() before remove()"));
+            table.awaitWrites(key);
+            table.commit(Transaction.builder().delete(table.name(), key));
+            last = Optional.empty();
+        }
+    }
+
+    @SuppressWarnings("serial") // The map is not serializable.
+    private final class WriteThroughEntry extends SimpleEntry<K, V> {
+
+        WriteThroughEntry(Row row) {
+            super(encoding.key(row.key()), encoding.value(row));
+        }
+
+        @Override
+        public V setValue(V value) {
+            map.put(getKey(), value);
+            return super.setValue(value);
+        }
+    }
+
+    /**
+     * Removes up to {@code limit} rows that match the predicate. Skips a row that is written between the test and the
+     * removal.
+     */
+    private boolean removeRows(Predicate<Row> matches, long limit) {
+        Iterator<Row> rows = table.rows(KeyRange.all());
+        long removed = 0;
+        while (removed < limit && rows.hasNext()) {
+            Row row = rows.next();
+            Transaction.Builder removal = Transaction.builder()
+                    .ifRevision(table.name(), row.key(), row.revision())
+                    .delete(table.name(), row.key());
+            if (matches.test(row) && table.tryCommit(removal, Deadline.forRequest())) {
+                removed++;
+            }
+        }
+        return removed > 0;
+    }
+}
