@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.consort.spi.protocol.ProtocolContext;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * reading member waits until it has delivered everything that was covered at the time of the query.
  *
  * <p>All waiting reads share one query, and reads that arrive during a query share the next query. In a new view, the
- * query is repeated for all pending reads.
+ * query is repeated for all pending reads. A query goes first to the members whose responses completed the previous
+ * one.
  */
 final class ReadIndex {
 
@@ -24,6 +26,12 @@ final class ReadIndex {
     static final int LIMIT = 1 << 12;
 
     private static final long RETRANSMIT_NANOS = 50_000_000L;
+
+    /** How long a query waits for the quickest members before it goes to all. */
+    private static final long PATIENCE_NANOS = 5_000_000L;
+
+    /** One in this many queries goes to all members at once, to find out which are the quickest now. */
+    private static final int SURVEY_PERIOD = 32;
 
     /**
      * A query, shared by several reads, that asks the other members whether they have stopped ordering in this view.
@@ -48,6 +56,10 @@ final class ReadIndex {
     private final Deque<Long> waiting = new ArrayDeque<>();
     private final Deque<Query> answered = new ArrayDeque<>();
     private @Nullable Query open;
+
+    /** The ranks of the members whose responses completed the previous query in this ring. */
+    private BitSet quickest = new BitSet();
+
     private long rounds;
     private int tokens;
 
@@ -86,6 +98,7 @@ final class ReadIndex {
         }
         answered.clear();
         open = null;
+        quickest = new BitSet();
     }
 
     /**
@@ -97,11 +110,15 @@ final class ReadIndex {
             Query query = begin(ring);
             open = query;
             closeIfAnswered(ring, query);
+            if (open != null && !quickest.isEmpty() && query.round % SURVEY_PERIOD != 0) {
+                query.dueNanos = nowNanos + PATIENCE_NANOS;
+                sendQuery(ring, query, quickest::get);
+            }
         }
         Query query = open;
         if (query != null && nowNanos >= query.dueNanos) {
             query.dueNanos = nowNanos + RETRANSMIT_NANOS;
-            sendQuery(ring, query);
+            sendQuery(ring, query, rank -> true);
         }
         completeReads(ring.log());
     }
@@ -159,13 +176,14 @@ final class ReadIndex {
     private void closeIfAnswered(RingView ring, Query query) {
         if (query.number != UNKNOWN && Quorum.blocks(ring.view(), query.running)) {
             answered.add(query);
+            quickest = query.running;
             open = null;
         }
     }
 
-    private void sendQuery(RingView ring, Query query) {
+    private void sendQuery(RingView ring, Query query, IntPredicate isAsked) {
         for (int rank = 0; rank < ring.topology().size(); rank++) {
-            if (!query.running.get(rank)) {
+            if (!query.running.get(rank) && isAsked.test(rank)) {
                 ring.sender().read(rank, query.round);
             }
         }
