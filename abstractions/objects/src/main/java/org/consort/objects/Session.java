@@ -45,11 +45,14 @@ final class Session {
     private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
     private final AsyncWrites asyncWrites = new AsyncWrites();
     private final LockQueues lockQueues;
+    private final ReadPoints<?> readPoints;
     private final OutageWarnings outageWarnings = new OutageWarnings(System.nanoTime());
 
     private Session(Group group) {
         this.group = group;
         this.database = ExtendedDatabase.of(group.get(Database.class));
+        // This is the cheapest linearizable query, because no lock has that number.
+        this.readPoints = new ReadPoints<>(() -> database.lockInfo(0));
         this.lockQueues = new LockQueues(this::members);
         this.lease = new MembershipLease(this, group);
     }
@@ -83,6 +86,11 @@ final class Session {
 
     AsyncWrites asyncWrites() {
         return asyncWrites;
+    }
+
+    /** Waits until this node's replica has everything that was acknowledged on any member before this call. */
+    Outcome<?> catchUp(Deadline deadline) {
+        return send(readPoints::request, deadline);
     }
 
     LockQueues lockQueues() {

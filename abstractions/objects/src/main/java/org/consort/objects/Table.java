@@ -21,7 +21,6 @@ import org.consort.GroupListener;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.PlainText;
-import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.database.CommitResult;
@@ -210,11 +209,8 @@ record Table(Session session, String name, boolean isLocal, Fence given, boolean
 
     /** Reads linearizably. Afterwards, local reads see everything that was acknowledged before this call. */
     Outcome<Optional<Row>> read(Key key, Deadline deadline) {
-        Outcome<Optional<Row>> outcome = session.send(() -> database().read(name, key), deadline);
-        if (outcome.isRejected(DatabaseError.NO_SUCH_TABLE)) {
-            return new Outcome.Done<>(Receipt.NONE, Optional.empty());
-        }
-        return outcome.isDone() ? outcome : notExecuted(outcome);
+        Outcome<?> outcome = session.catchUp(deadline);
+        return outcome.isDone() ? outcome.map(current -> get(key, deadline)) : notExecuted(outcome);
     }
 
     /** Reads linearizably, after this node's asynchronous writes to the row. */
