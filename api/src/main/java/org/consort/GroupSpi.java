@@ -3,6 +3,7 @@ package org.consort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -28,6 +29,17 @@ public interface GroupSpi {
      * gracefully, or if this node did not observe its departure.
      */
     boolean hasCrashed(String formerMember);
+
+    /**
+     * Calls a listener for each member, former member or joiner whose process has ended, as far as this node knows now
+     * or learns later. The evidence is that its port refuses connections, and that either its links broke without a
+     * goodbye or its crash report has arrived. Silence and rejoins are no evidence, but a firewall that rejects
+     * connections can be mistaken for a crash. Other members may lack the evidence.
+     *
+     * @param listener runs on the group's thread, so it must not block. It may be called repeatedly for one member, and
+     *     is dropped when this incarnation ends
+     */
+    Registration onCrash(Consumer<MemberId> listener);
 
     /**
      * Returns true if this node's setting {@code security.operators} allows the named member to change the stack and to

@@ -711,6 +711,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     }
 
     @Override
+    public Registration onCrash(Consumer<MemberId> listener) {
+        return local().map(own -> own.onCrash(listener)).orElse(() -> {});
+    }
+
+    @Override
     public boolean isOperator(String member) {
         return groupContext.security().mayChange(member);
     }

@@ -210,6 +210,11 @@ public final class StubGroup implements Group, GroupAdmin, GroupSpi {
     }
 
     @Override
+    public Registration onCrash(Consumer<MemberId> listener) {
+        return () -> {};
+    }
+
+    @Override
     public boolean isOperator(String member) {
         return true;
     }

@@ -29,6 +29,7 @@ final class LinkEvents {
     private final Sponsor sponsor;
     private final TransportBundleUpdate transportUpdate;
     private final Supplier<Role> role;
+    private final CrashListeners crashListeners;
 
     LinkEvents(
             MemberContext context,
@@ -45,6 +46,11 @@ final class LinkEvents {
         this.sponsor = sponsor;
         this.transportUpdate = transportUpdate;
         this.role = role;
+        this.crashListeners = new CrashListeners(context);
+    }
+
+    CrashListeners crashListeners() {
+        return crashListeners;
     }
 
     /** Called when the outgoing link to a node has come up. */
@@ -58,6 +64,7 @@ final class LinkEvents {
             return;
         }
         known.linkUp();
+        crashListeners.linked(peer);
         transportUpdate.linked(peer);
         peers.markDirty();
         sponsor.linked(peer, context.now());
@@ -67,6 +74,7 @@ final class LinkEvents {
     /** Called when the incoming link from a node has come up. */
     void inboundUp(MemberId peer, NetworkPath on) {
         peers.inbound(peer, on, true);
+        crashListeners.linked(peer);
         role.get().inboundUp(context.now());
     }
 
@@ -100,6 +108,15 @@ final class LinkEvents {
         return !known.hasCrashed();
     }
 
+    /** Called when nothing listens at an address that this member dials. */
+    void connectionRefused(String address, NetworkPath on) {
+        for (Peer peer : peers.all()) {
+            if (peer.path() == on && peer.address().equals(address) && !peer.isAway()) {
+                crashListeners.connectionRefused(peer);
+            }
+        }
+    }
+
     /** Called when the outgoing link to a node has broken. */
     void linkDown(MemberId peer, NetworkPath on) {
         on.outgoing(peer, false);
@@ -113,6 +130,9 @@ final class LinkEvents {
     }
 
     void crashed(MemberId peer, NetworkPath on, CrashEvidence evidence) {
+        if (evidence == CrashEvidence.PORT_CLOSED) {
+            crashListeners.portClosed(peer);
+        }
         lost(peer, on, evidence == CrashEvidence.PORT_CLOSED ? Peer::connectionRefused : peers::crashed);
     }
 

@@ -10,11 +10,13 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.consort.Force;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
+import org.consort.Registration;
 import org.consort.StackChangeResult;
 import org.consort.Statistics;
 import org.consort.VersionLevel;
@@ -213,6 +215,11 @@ public final class LocalMember {
     /** See {@link org.consort.GroupSpi#hasCrashed}. May be called from any thread. */
     public boolean hasCrashed(String formerMember) {
         return parts.statistics.hasCrashed(formerMember);
+    }
+
+    /** See {@link org.consort.GroupSpi#onCrash}. May be called from any thread. */
+    public Registration onCrash(Consumer<MemberId> listener) {
+        return links.crashListeners().add(listener);
     }
 
     /** Returns the time since the group's thread last ran its periodic work. May be called from any thread. */

@@ -151,14 +151,13 @@ public final class MemberChannelHandler implements ChannelHandler {
 
     @Override
     public void refused(String address, ConnectFailure refusal, String why) {
-        handle(
-                "a refusal of " + address,
-                to -> to.role()
-                        .refused(
-                                path().address(address),
-                                refusal,
-                                why,
-                                to.context().now()));
+        handle("a refusal of " + address, to -> {
+            if (refusal == ConnectFailure.NOBODY) {
+                to.links.connectionRefused(address, path());
+            }
+            to.role()
+                    .refused(path().address(address), refusal, why, to.context().now());
+        });
     }
 
     @Override
