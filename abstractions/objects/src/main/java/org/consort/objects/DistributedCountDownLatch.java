@@ -1,9 +1,18 @@
 package org.consort.objects;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Outcome;
+import org.consort.PlainText;
+import org.consort.RejectedException;
+import org.consort.database.CommitResult;
+import org.consort.database.Comparison;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
@@ -12,27 +21,30 @@ import org.consort.database.Transaction;
 /**
  * Lets threads wait until members of a group have counted down a number of times, like a {@link CountDownLatch}.
  *
- * <p>The group stores how often the latch was counted down, so no member has to initialize it. The latch does not
- * detect a member that dies before it counts down, so wait with a timeout. The {@linkplain org.consort.objects package}
- * describes threads, timeouts and errors.
+ * <p>The group stores how often the latch was counted down, and the count of the first caller that counts down, so no
+ * member has to initialize it. The latch does not detect a member that dies before it counts down, so wait with a
+ * timeout. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  */
 public final class DistributedCountDownLatch {
 
     private final Table table;
     private final Key key;
+    private final Key countKey;
     private final long count;
 
     private DistributedCountDownLatch(Group group, String name, long count) {
         this.table = Table.of(group, "objects.latches");
         this.key = Table.key(name);
+        this.countKey = Table.prefix(name);
         this.count = count;
     }
 
     /**
      * Returns the latch of this name.
      *
-     * @param count the number of calls of {@link #countDown} that open the latch. The number is not stored, so all
-     *     members must pass the same number
+     * @param count the number of calls of {@link #countDown} that open the latch. If the latch was counted down with
+     *     another number, all methods except {@link #delete} throw a {@link RejectedException} with the code
+     *     {@code CONFLICT}
      */
     public static DistributedCountDownLatch of(Group group, String name, long count) {
         if (count < 0) {
@@ -43,12 +55,28 @@ public final class DistributedCountDownLatch {
 
     /** Decrements the latch's count by one. */
     public void countDown() {
-        table.commit(Transaction.builder().add(table.name(), key, 1));
+        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(count).array();
+        // An earlier release writes and deletes only the row of the calls, so either row may be missing.
+        List<Comparison> isInUse = Stream.of(key, countKey)
+                .map(row -> Comparison.of(table.name(), row).version(Comparison.Operator.GREATER, 0))
+                .toList();
+        Transaction.Builder steps = Transaction.builder()
+                .branch(
+                        isInUse,
+                        Transaction.builder().ifValue(table.name(), countKey, value),
+                        Transaction.builder().put(table.name(), countKey, value))
+                .add(table.name(), key, 1);
+        table.awaitOwnWrites();
+        Outcome<CommitResult> outcome = table.submit(steps, Deadline.forRequest());
+        if (outcome.isRejected(DatabaseError.CONFLICT)) {
+            checkCount(Deadline.forRequest());
+        }
+        outcome.orThrow();
     }
 
     /** Returns how many more calls of {@link #countDown} are needed to open the latch. The read is linearizable. */
     public long getCount() {
-        return remaining(table.read(key));
+        return remaining(table.read(key), Deadline.forRequest());
     }
 
     /** Waits until the count is zero. */
@@ -68,7 +96,8 @@ public final class DistributedCountDownLatch {
                     KeyRange.only(key),
                     event -> true,
                     deadline,
-                    () -> Optional.of(remaining(table.get(key, deadline)) == 0).filter(open -> open));
+                    () -> Optional.of(remaining(table.get(key, deadline), deadline) == 0)
+                            .filter(open -> open));
         }
         return Deadline.orInterrupted(isOpen).isPresent();
     }
@@ -78,10 +107,24 @@ public final class DistributedCountDownLatch {
      * remaining waiter would continue to wait.
      */
     public void delete() {
-        table.commit(Transaction.builder().delete(table.name(), key));
+        table.commit(Transaction.builder().delete(table.name(), key).delete(table.name(), countKey));
     }
 
-    private long remaining(Optional<Row> row) {
-        return Math.max(0, count - row.map(Row::number).orElse(0L));
+    private long remaining(Optional<Row> calls, Deadline deadline) {
+        if (calls.isEmpty()) {
+            return count;
+        }
+        checkCount(deadline);
+        return Math.max(0, count - calls.get().number());
+    }
+
+    private void checkCount(Deadline deadline) {
+        long inUse = table.get(countKey, deadline).map(Row::number).orElse(count);
+        if (inUse != count) {
+            throw new RejectedException(
+                    DatabaseError.CONFLICT,
+                    "latch '" + PlainText.line(key.toString()) + "' is in use with a count of " + inUse + ", not "
+                            + count + ": use the same count everywhere, or delete the latch first");
+        }
     }
 }

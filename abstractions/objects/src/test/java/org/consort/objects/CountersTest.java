@@ -15,9 +15,12 @@ import java.util.stream.LongStream;
 import org.consort.NotExecutedException;
 import org.consort.RejectedException;
 import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.Transaction;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.function.Executable;
 
 @OnEachKindOfThread
 class CountersTest {
@@ -85,6 +88,38 @@ class CountersTest {
 
         assertTrue(waiter.join());
         assertTrue(latch.apply("a").await(Duration.ZERO));
+    }
+
+    @Test
+    void a_latch_in_use_refuses_another_count_until_it_is_deleted() {
+        DistributedCountDownLatch three = DistributedCountDownLatch.of(consort.group("a"), "l", 3);
+        DistributedCountDownLatch one = DistributedCountDownLatch.of(consort.group("b"), "l", 1);
+        three.countDown();
+
+        for (Executable call : List.<Executable>of(one::countDown, one::getCount, one::await)) {
+            String message = assertThrows(RejectedException.class, call).getMessage();
+            assertTrue(message.contains("latch 'l' is in use with a count of 3, not 1"), message);
+        }
+        assertEquals(2, three.getCount());
+
+        three.delete();
+        one.countDown();
+        assertEquals(0, one.getCount());
+    }
+
+    @Test
+    void a_latch_keeps_the_calls_of_a_release_that_stored_no_count() {
+        Database database = consort.group("a").get(Database.class);
+        database.create("objects.latches").join();
+        database.submit(Transaction.builder()
+                        .add("objects.latches", Key.of("l"), 1)
+                        .build())
+                .join();
+        DistributedCountDownLatch latch = DistributedCountDownLatch.of(consort.group("b"), "l", 3);
+
+        assertEquals(2, latch.getCount());
+        latch.countDown();
+        assertEquals(1, latch.getCount());
     }
 
     @Test
