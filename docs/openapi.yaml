@@ -674,6 +674,8 @@ paths:
                         token: { $ref: "#/components/schemas/Token" }
                         scopes: { type: array, items: { type: string } }
                         waitsFor: { type: array, items: { type: integer } }
+                        delayMillis: { type: integer, description: "Present if the holder has lost the lock but not released it. The time until it passes on" }
+                        passesOn: { type: string, description: "The same, as text for operators" }
         default: { $ref: "#/components/responses/Problem" }
     post:
       operationId: lock
@@ -1795,7 +1797,7 @@ components:
         base64: { type: string, description: Instead of text }
         revision: { type: integer, description: "The expected revision, for ifRevision" }
         timeToLiveMillis: { type: integer, description: "The row's time to live, for put" }
-        delta: { type: integer, description: "The amount, for add" }
+        delta: { type: integer, description: "The amount, for add. The row must hold a decimal number, or the eight bytes that add writes to a missing row" }
         least: { type: integer, description: "The minimum sum, for add. The transaction fails if the sum is smaller" }
     Event:
       type: object

@@ -140,6 +140,11 @@ public interface Database {
      * until they are released, the lease expires, or this member leaves the view or rejoins. If the outcome of the
      * request is unknown, the locks are either not held or will be released.
      *
+     * <p>If this member is excluded although its process may still run, the lock is <em>delayed</em>. It is no longer
+     * held, so it fences and blocks no write, but it is not granted to another owner until {@link #unlock} is called,
+     * the lease expires, or the {@linkplain LockRequest#lockDelay() lock delay} has passed, which is 15 s by default.
+     * So unlock even a lock that was lost. After a crash or a leave, there is no delay.
+     *
      * <p>To stop waiting, cancel the returned future itself, not a dependent future. The request is then withdrawn,
      * even if the locks have just been granted. {@code orTimeout} has the same effect.
      */
@@ -149,7 +154,8 @@ public interface Database {
     /**
      * Requests a permit of a counting semaphore. The permit is granted when fewer than {@code permits} permits are held
      * for this key, and no earlier request is waiting. A permit does not block writes or locks. In all other respects,
-     * it works like a {@link #lock}.
+     * it works like a {@link #lock}. Rejected with {@link DatabaseError#CONFLICT} while permits for this key are held
+     * or requested with another number of {@code permits}.
      *
      * @param timeout see {@link LockRequest#timeout()}
      * @throws IllegalArgumentException if {@code permits} is not positive
@@ -173,7 +179,9 @@ public interface Database {
     boolean isHeld(LockHandle handle);
 
     /**
-     * Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are no longer held.
+     * Releases the locks of one request. Rejected with {@link DatabaseError#STALE_TOKEN} if they are neither held by
+     * this member nor {@linkplain #lock delayed}. Any member can release a delayed lock. If the call fails because this
+     * node is rejoining, the node releases the lock when it has rejoined.
      */
     CompletableFuture<Long> unlock(LockHandle handle);
 

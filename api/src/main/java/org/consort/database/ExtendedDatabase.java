@@ -39,6 +39,18 @@ public interface ExtendedDatabase extends Database {
     CompletableFuture<CommitResult> submitLarge(Transaction transaction);
 
     /**
+     * Like {@link #submit}, for clients that write numbers as text. An {@linkplain Transaction.Builder#add addition}
+     * also accepts a row that holds a decimal number, such as {@code -12}, and writes the sum in the same form.
+     */
+    CompletableFuture<CommitResult> submitTextual(Transaction transaction);
+
+    /**
+     * Gives up a lock of this member whose holder may still be working. The lock is {@linkplain #lock delayed} as if
+     * the member had been excluded, or released if it has no lock delay.
+     */
+    CompletableFuture<Long> forfeit(LockHandle handle);
+
+    /**
      * Requests a <em>turn</em>, which is an advisory lock that optimistic writers use to queue up after a conflict. A
      * turn blocks other turns. An exclusive turn also blocks {@link #transact(TransactionContext.Body)} and
      * {@link Transaction.Builder#ifNoTurn}, but nothing else. In all other respects, a turn works like a {@link #lock},

@@ -1,5 +1,6 @@
 package org.consort.database;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.consort.MemberId;
@@ -7,7 +8,7 @@ import org.consort.Provisional;
 import org.consort.Receipt;
 
 /**
- * A lock that is held or waited for.
+ * A lock that is held, delayed or waited for.
  *
  * @param lock the lock's ID, which is the log index of the request
  * @param owner a number that identifies the owner; locks of the same owner have the same number
@@ -15,6 +16,8 @@ import org.consort.Receipt;
  * @param token the fencing token; empty until the lock is granted
  * @param scopes the key ranges that the lock covers
  * @param waitsFor the IDs of the locks that block this request
+ * @param delay if the lock is {@linkplain Database#lock delayed}, the time after which it passes on unless it is
+ *     released earlier
  */
 @Provisional
 public record LockInfo(
@@ -23,7 +26,8 @@ public record LockInfo(
         MemberId member,
         Optional<Receipt> token,
         List<LockRequest.Scope> scopes,
-        List<Long> waitsFor) {
+        List<Long> waitsFor,
+        Optional<Duration> delay) {
 
     /** Copies the lists. */
     public LockInfo {

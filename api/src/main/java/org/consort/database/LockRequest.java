@@ -36,6 +36,7 @@ public final class LockRequest {
     private final Optional<Duration> lease;
     private final Optional<Duration> timeout;
     private final Optional<LockHandle> heldLock;
+    private final Optional<Duration> lockDelay;
 
     /**
      * Checks the bounds.
@@ -45,6 +46,15 @@ public final class LockRequest {
     @Provisional
     public LockRequest(
             List<Scope> scopes, Optional<Duration> lease, Optional<Duration> timeout, Optional<LockHandle> heldLock) {
+        this(scopes, lease, timeout, heldLock, Optional.empty());
+    }
+
+    private LockRequest(
+            List<Scope> scopes,
+            Optional<Duration> lease,
+            Optional<Duration> timeout,
+            Optional<LockHandle> heldLock,
+            Optional<Duration> lockDelay) {
         scopes = List.copyOf(scopes);
         if (scopes.isEmpty() || scopes.size() > MAX_SCOPES) {
             throw new IllegalArgumentException("a lock request must have 1 to " + MAX_SCOPES + " scopes, not "
@@ -52,10 +62,12 @@ public final class LockRequest {
         }
         lease.ifPresent(time -> check("lease", time, Duration.ofMillis(1)));
         timeout.ifPresent(time -> check("timeout", time, Duration.ZERO));
+        lockDelay.ifPresent(time -> check("lock delay", time, Duration.ZERO));
         this.scopes = scopes;
         this.lease = lease;
         this.timeout = timeout;
         this.heldLock = heldLock;
+        this.lockDelay = lockDelay;
     }
 
     private LockRequest(Scope scope) {
@@ -85,6 +97,15 @@ public final class LockRequest {
         return heldLock;
     }
 
+    /**
+     * The {@linkplain Database#lock lock delay}. If empty, the setting {@code database.lock.delay.ms} of the requesting
+     * node applies.
+     */
+    @Provisional
+    public Optional<Duration> lockDelay() {
+        return lockDelay;
+    }
+
     /** Returns a request for an exclusive lock on a key. */
     public static LockRequest exclusive(String table, Key key) {
         return exclusive(table, KeyRange.only(key));
@@ -109,22 +130,31 @@ public final class LockRequest {
     public LockRequest and(LockRequest other) {
         List<Scope> all = new ArrayList<>(scopes);
         all.addAll(other.scopes);
-        return new LockRequest(all, lease, timeout, heldLock);
+        return new LockRequest(all, lease, timeout, heldLock, lockDelay);
     }
 
     /** Returns a copy that requests the lock with a lease of the given duration. */
     public LockRequest lease(Duration time) {
-        return new LockRequest(scopes, Optional.of(time), timeout, heldLock);
+        return new LockRequest(scopes, Optional.of(time), timeout, heldLock, lockDelay);
     }
 
     /** Returns a copy with the given maximum time to wait for the lock. */
     public LockRequest timeout(Duration time) {
-        return new LockRequest(scopes, lease, Optional.of(time), heldLock);
+        return new LockRequest(scopes, lease, Optional.of(time), heldLock, lockDelay);
     }
 
     /** Returns a copy that belongs to the owner of a lock that is already held. */
     public LockRequest sameOwnerAs(LockHandle handle) {
-        return new LockRequest(scopes, lease, timeout, Optional.of(handle));
+        return new LockRequest(scopes, lease, timeout, Optional.of(handle), lockDelay);
+    }
+
+    /**
+     * Returns a copy with the given {@linkplain Database#lock lock delay}. With zero, the lock passes on as soon as its
+     * member is excluded.
+     */
+    @Provisional
+    public LockRequest lockDelay(Duration time) {
+        return new LockRequest(scopes, lease, timeout, heldLock, Optional.of(time));
     }
 
     private static void check(String what, Duration time, Duration least) {
@@ -140,16 +170,18 @@ public final class LockRequest {
                 && scopes.equals(that.scopes)
                 && lease.equals(that.lease)
                 && timeout.equals(that.timeout)
-                && heldLock.equals(that.heldLock);
+                && heldLock.equals(that.heldLock)
+                && lockDelay.equals(that.lockDelay);
     }
 
     @Override
     public int hashCode() {
-        return Objects.hash(scopes, lease, timeout, heldLock);
+        return Objects.hash(scopes, lease, timeout, heldLock, lockDelay);
     }
 
     @Override
     public String toString() {
-        return "LockRequest[scopes=%s, lease=%s, timeout=%s, heldLock=%s]".formatted(scopes, lease, timeout, heldLock);
+        return "LockRequest[scopes=%s, lease=%s, timeout=%s, heldLock=%s, lockDelay=%s]"
+                .formatted(scopes, lease, timeout, heldLock, lockDelay);
     }
 }

@@ -263,6 +263,10 @@ public final class Transaction {
         /**
          * Adds to the number in a row; see {@link Row#number}. A missing row counts as 0. The new row is returned in
          * {@link CommitResult#rows}.
+         *
+         * <p>The transaction is rejected with {@link DatabaseError#CONFLICT} if the row does not have eight bytes, or
+         * if another step than an addition has written eight bytes of printable UTF-8. No number between
+         * -7×10<sup>17</sup> and 6×10<sup>17</sup> looks like text. To set a row to any number, delete it and add.
          */
         public Builder add(String table, Key key, long delta) {
             return add(table, key, delta, Long.MIN_VALUE);

@@ -28,8 +28,9 @@ import org.consort.database.LockRequest;
  *
  * <p>The lock belongs to a thread, and is reentrant. It is fair: requests are served in the order of the group's log.
  * Any number of threads may wait. A request queues again if its member rejoins or updates the database's bundle. The
- * lock is released when its member crashes, leaves or is excluded, but not when its thread ends. Deadlocks between
- * locks are not detected.
+ * lock is released when its member crashes or leaves, but not when its thread ends. If the member is only paused or cut
+ * off, the grant is lost, but the next owner waits until this thread has unlocked, or for
+ * {@code database.lock.delay.ms}. Deadlocks between locks are not detected.
  *
  * <p>A group has at most 16,384 locks that are held or requested. Each holder counts towards this limit, including each
  * holder of a read lock. Waiting threads count too, but at most 512 per member and lock, and fewer if many threads wait

@@ -1,6 +1,7 @@
 package org.consort.objects;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.consort.Group;
@@ -15,25 +16,28 @@ import org.consort.database.Key;
  * }
  * }</pre>
  *
- * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes,
- * leaves or is excluded. It can be lost in the same ways as a {@link Grant}, so a paused holder may exceed the limit.
- * Waiting members are served in turn, and so are the waiting threads within a member. All semaphores of a group
- * together can have 16,384 permits in use. The {@linkplain org.consort.objects package} describes threads, timeouts and
- * errors.
+ * <p>A permit belongs to a member, and any thread may close it. It returns to the semaphore when its member crashes or
+ * leaves. It can be lost in the same ways as a {@link Grant}, and then returns when it is closed, or after
+ * {@code database.lock.delay.ms}. A holder that is paused for longer may exceed the limit. Waiting members are served
+ * in turn, and so are the waiting threads within a member. All semaphores of a group together can have 16,384 permits
+ * in use. The {@linkplain org.consort.objects package} describes threads, timeouts and errors.
  */
 public final class DistributedSemaphore {
 
     private static final int PERMIT_LIMIT = 10_000;
 
     private final Grant.Target target;
+    private final int permits;
 
     private DistributedSemaphore(Group group, String name, int permits) {
         Table table = Table.of(group, "objects.semaphores");
         Key key = Table.key(name);
+        this.permits = permits;
         this.target = new Grant.Target(
                 table,
                 "a permit of semaphore '" + name + "'",
                 false,
+                true,
                 timeout -> table.database().acquirePermit(table.name(), key, permits, timeout),
                 table.database()::unlock);
     }
@@ -41,8 +45,8 @@ public final class DistributedSemaphore {
     /**
      * Returns the semaphore of this name.
      *
-     * @param permits from 1 to 10,000. The number is not stored and each caller applies its own, so all members must
-     *     pass the same number
+     * @param permits from 1 to 10,000. While permits are held or requested with another number, acquiring one throws a
+     *     {@link org.consort.RejectedException} with the code {@code CONFLICT}
      */
     public static DistributedSemaphore of(Group group, String name, int permits) {
         if (permits < 1 || permits > PERMIT_LIMIT) {
@@ -76,7 +80,7 @@ public final class DistributedSemaphore {
      * waiting threads do not use up the group's limit on lock requests.
      */
     private Optional<Permit> acquireInTurn(Deadline deadline) {
-        return target.table().session().inTurn(target.what(), deadline, () -> acquire(deadline));
+        return target.table().session().inTurn(List.of(target.what(), permits), deadline, () -> acquire(deadline));
     }
 
     private Optional<Permit> acquire(Deadline deadline) {
@@ -103,8 +107,8 @@ public final class DistributedSemaphore {
         }
 
         /**
-         * Releases the permit, and waits for the release as {@link DistributedLock#unlock} does. Has no effect if the
-         * permit is already closed or lost.
+         * Releases the permit, and waits for the release as {@link DistributedLock#unlock} does. Close a lost permit
+         * too, so that it returns at once. Has no effect if the permit is already closed.
          */
         @Override
         public void close() {

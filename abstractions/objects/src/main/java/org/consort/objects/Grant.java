@@ -17,9 +17,9 @@ import org.consort.database.Transaction;
  *
  * <p>A grant needs no renewal. It is lost when someone else releases its lock, when its member leaves or is excluded,
  * or when the group has not confirmed the membership for three quarters of {@code suspicion.timeout.ms} (1.5 s by
- * default). So a member that is cut off usually abandons its grant before another member takes over. This is not
- * guaranteed: a thread can be paused right after it has checked {@link #isValid}. Only fencing makes a late write
- * harmless.
+ * default). A lock that was lost in this way, or by an exclusion, passes on only when its holder has unlocked it, or
+ * after {@code database.lock.delay.ms} (15 s by default). Leadership passes on without that delay. A thread can be
+ * paused for longer, right after it has checked {@link #isValid}, so only fencing makes a late write harmless.
  */
 public final class Grant {
 
@@ -34,6 +34,7 @@ public final class Grant {
      *
      * @param what describes the lock or permit in messages
      * @param belongsToThread whether only the acquiring thread can release the lock or permit
+     * @param isDelayed whether it stays reserved after a loss, until its holder releases it
      * @param request sends the request to acquire it, with a timeout
      * @param release sends the request to release it
      */
@@ -41,6 +42,7 @@ public final class Grant {
             Table table,
             String what,
             boolean belongsToThread,
+            boolean isDelayed,
             Function<Optional<Duration>, CompletableFuture<LockHandle>> request,
             Function<LockHandle, CompletableFuture<?>> release) {
 
@@ -50,6 +52,7 @@ public final class Grant {
                     table,
                     what,
                     true,
+                    lock.lockDelay().filter(Duration::isZero).isEmpty(),
                     timeout -> table.database().lock(timeout.map(lock::timeout).orElse(lock)),
                     release);
         }

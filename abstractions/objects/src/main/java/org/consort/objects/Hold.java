@@ -7,7 +7,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consort.MemberId;
 import org.consort.Registration;
 import org.consort.database.LockHandle;
@@ -16,8 +18,9 @@ import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 
 /**
- * A lock or permit that this member holds. A hold ends exactly once, by being either released or lost. In both cases, a
- * release request is sent to the group.
+ * A lock or permit that this member holds. A hold ends exactly once, by being either released or lost. The holder of a
+ * lost lock or permit may still be working, so the group is only told to stop honouring it. It passes on when the
+ * holder releases it, or after the lock delay.
  */
 final class Hold {
 
@@ -32,12 +35,14 @@ final class Hold {
     private final Thread acquirer = Thread.currentThread();
     /** Completes when the hold ends: with the reason if it was lost, or with an empty value if it was released. */
     private final CompletableFuture<Optional<String>> end = new CompletableFuture<>();
-    /** Completes just before the release request is sent to the group. */
+    /** Completes just before the first request to release or forfeit is sent to the group. */
     private final CompletableFuture<Void> givenUp = new CompletableFuture<>();
 
+    private final AtomicBoolean isReleased = new AtomicBoolean();
+
     /**
-     * Completes when the release request has been submitted. Leaving the group must wait for this, or the request would
-     * be refused.
+     * Completes when that request has been submitted. Leaving the group must wait for this, or the request would be
+     * refused.
      */
     private final CompletableFuture<Void> releaseSent = new CompletableFuture<>();
 
@@ -121,7 +126,11 @@ final class Hold {
         if (end.complete(why)) {
             LOG.warn("CONSORT-O103 group={} {}", session.group().name(), why.orElseThrow());
         }
-        giveUp();
+        if (!target.isDelayed()) {
+            giveUp();
+        } else if (givenUp.complete(null)) {
+            send(() -> session.database().forfeit(handle));
+        }
     }
 
     private Optional<String> lost(String cause) {
@@ -182,11 +191,15 @@ final class Hold {
 
     /** Sends the release request to the group, unless it has already been sent. */
     CompletableFuture<Void> giveUp() {
-        if (!givenUp.complete(null)) {
-            return givenUp;
-        }
+        givenUp.complete(null);
+        return isReleased.getAndSet(true)
+                ? givenUp
+                : send(() -> target.release().apply(handle));
+    }
+
+    private CompletableFuture<Void> send(Supplier<CompletableFuture<?>> request) {
         try {
-            return session.sendUntilAnswered(() -> target.release().apply(handle));
+            return session.sendUntilAnswered(request);
         } finally {
             releaseSent.complete(null);
         }

@@ -164,7 +164,7 @@ public final class LeaderElection {
                 Grant.Target target = new Grant.Target(
                         table,
                         "leadership of '" + key + "'",
-                        LockRequest.exclusive(table.name(), key),
+                        LockRequest.exclusive(table.name(), key).lockDelay(Duration.ZERO),
                         handle -> resign(handle, resigned));
                 try {
                     Optional<Grant> grant = Grant.acquire(target, Deadline.forStandby());

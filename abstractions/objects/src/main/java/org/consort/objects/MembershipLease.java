@@ -19,11 +19,11 @@ import org.slf4j.Logger;
 /**
  * A lease on this node's membership, on which its locks and permits depend.
  *
- * <p>When the group excludes a member, it releases that member's locks and permits. A member that is paused or cut off
- * does not learn of its exclusion. So while it holds any lock or permit, it periodically requests a read point, which
- * the group grants only to members. It abandons its holds if it has received no answer for three quarters of the
- * suspicion timeout, counted from when it sent the last answered request. That is usually before the other members
- * exclude it. See ADR 50.
+ * <p>When the group excludes a member, that member loses its locks and permits. A member that is paused or cut off does
+ * not learn of its exclusion. So while it holds any lock or permit, it periodically requests a read point, which the
+ * group grants only to members. It abandons its holds if it has received no answer for three quarters of the suspicion
+ * timeout, counted from when it sent the last answered request. That is usually before the other members exclude it.
+ * See ADR 50.
  */
 final class MembershipLease {
 

@@ -172,6 +172,8 @@ class DistributedLockTest {
 
         consort.pause("a");
         Caller<String> duringPause = Caller.start(() -> fenced.put("owner", "a, paused"));
+        consort.awaitView("b", "c");
+        consort.group("b").get(Database.class).unlock(held.grant().handle()).join();
         lock("b").lock();
         map("b").unfenced().fencedBy(lock("b").grant()).put("owner", "b");
         assertFalse(held.isHeldByCurrentThread());
@@ -285,7 +287,15 @@ class DistributedLockTest {
         Caller.next(losses);
         consort.resume("b");
         consort.resume("c");
-        lockAndUnlock("b").join();
+        Database database = consort.group("b").get(Database.class);
+        Grant lost = lock("a").grant();
+        Caller<Long> next = lockAndUnlock("b");
+        Caller.awaitLocks(consort.group("b"), 2);
+        Caller.awaitAt(consort.group("b"), () -> !database.isHeld(lost.handle()));
+        assertFalse(next.result().isDone());
+
+        assertThrows(LockLostException.class, lock("a")::unlock);
+        next.join();
     }
 
     @Test

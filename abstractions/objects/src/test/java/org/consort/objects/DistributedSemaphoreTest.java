@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.GroupListener;
+import org.consort.RejectedException;
 import org.consort.View;
 import org.consort.database.Database;
 import org.consort.junit.ConsortExtension;
@@ -86,6 +87,17 @@ class DistributedSemaphoreTest {
         assertInstanceOf(
                 IllegalStateException.class,
                 assertThrows(ExecutionException.class, inCallback::get).getCause());
+    }
+
+    @Test
+    void semaphore_refuses_another_count_while_it_is_in_use() throws InterruptedException {
+        DistributedSemaphore three = DistributedSemaphore.of(consort.group("b"), "s", 3);
+        try (var unused = semaphore("a").acquire()) {
+            String message =
+                    assertThrows(RejectedException.class, three::acquire).getMessage();
+            assertTrue(message.contains("semaphore 's' is in use with a count of 2, not 3"), message);
+        }
+        three.acquire().close();
     }
 
     @Test

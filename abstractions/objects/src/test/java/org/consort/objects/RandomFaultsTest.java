@@ -52,7 +52,9 @@ class RandomFaultsTest {
 
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(3)
-            .settings(settings -> settings.with("suspicion.timeout.ms", "1000").with("damping.ms", "0"));
+            .settings(settings -> settings.with("suspicion.timeout.ms", "1000")
+                    .with("damping.ms", "0")
+                    .with("database.lock.delay.ms", "500"));
 
     private enum Fault {
         CRASH,

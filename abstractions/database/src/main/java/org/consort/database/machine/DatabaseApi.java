@@ -49,13 +49,13 @@ final class DatabaseApi implements ExtendedDatabase {
 
     private final Group group;
     private final LocalRegistry registry;
-    private final HeapLimit limit;
+    private final Duration lockDelay;
     private final InteractiveTransactions interactive;
 
-    DatabaseApi(Group group, LocalRegistry registry, int attempts, HeapLimit limit) {
+    DatabaseApi(Group group, LocalRegistry registry, int attempts, Duration lockDelay) {
         this.group = group;
         this.registry = registry;
-        this.limit = limit;
+        this.lockDelay = lockDelay;
         this.interactive = new InteractiveTransactions(this, registry, attempts);
     }
 
@@ -119,6 +119,16 @@ final class DatabaseApi implements ExtendedDatabase {
      */
     CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
         return writeRows(RequestCodec.transaction(kind, transaction, clockMillis()), ResponseCodec::committed);
+    }
+
+    @Override
+    public CompletableFuture<CommitResult> submitTextual(Transaction transaction) {
+        int kind = hasLevel(Levels.TEXT_IN_ADDITIONS) ? RequestCodec.TEXTUAL_TRANSACTION : RequestCodec.TRANSACTION;
+        return ValueFuture.of(submit(kind, transaction));
+    }
+
+    private boolean hasLevel(int level) {
+        return registry.serving().filter(machine -> machine.level() >= level).isPresent();
     }
 
     @Override
@@ -213,7 +223,7 @@ final class DatabaseApi implements ExtendedDatabase {
         long token = registry.callers().add(granted);
         at.get()
                 .context()
-                .submit(RequestCodec.lock(token, request, purpose, permits), Delivery.ATOMIC)
+                .submit(RequestCodec.lock(token, withDelay(request, purpose), purpose, permits), Delivery.ATOMIC)
                 .thenAccept(outcome -> {
                     // If the request has to wait for the lock, the state machine completes the caller's future later.
                     if (!Responses.isWaiting(outcome)) {
@@ -225,8 +235,25 @@ final class DatabaseApi implements ExtendedDatabase {
         return granted;
     }
 
+    /** Sets the lock delay that the log entry carries. Turns and the locks of transaction bodies have none. */
+    private LockRequest withDelay(LockRequest request, LockHold.Purpose purpose) {
+        Duration delay = request.lockDelay().orElse(lockDelay);
+        boolean isDelayed = (purpose == LockHold.Purpose.USER || purpose == LockHold.Purpose.PERMIT)
+                && !delay.isZero()
+                && hasLevel(Levels.LOCK_DELAYS)
+                && registry.leaveNotice().admitsDelay();
+        return request.lockDelay(isDelayed ? delay : Duration.ZERO);
+    }
+
+    @Override
+    public CompletableFuture<Long> forfeit(LockHandle grant) {
+        return ValueFuture.of(
+                write(hasLevel(Levels.LOCK_DELAYS) ? RequestCodec.forfeit(grant) : RequestCodec.unlock(grant)));
+    }
+
     @Override
     public CompletableFuture<Long> unlock(LockHandle grant) {
+        registry.delayedLocks().unused(grant);
         return ValueFuture.of(write(RequestCodec.unlock(grant)));
     }
 
@@ -273,12 +300,14 @@ final class DatabaseApi implements ExtendedDatabase {
 
     @Override
     public CompletableFuture<List<LockInfo>> locks() {
-        return ValueFuture.of(linearizable(machine -> machine.state().locks().info()));
+        return ValueFuture.of(linearizable(
+                machine -> machine.state().locks().info(machine.state().store().ticks())));
     }
 
     @Override
     public CompletableFuture<Optional<LockInfo>> lockInfo(long lock) {
-        return ValueFuture.of(linearizable(machine -> machine.state().locks().info(lock)));
+        return ValueFuture.of(linearizable(machine ->
+                machine.state().locks().info(lock, machine.state().store().ticks())));
     }
 
     @Override
@@ -413,7 +442,7 @@ final class DatabaseApi implements ExtendedDatabase {
     private <T> CompletableFuture<Outcome<T>> writeRows(
             ByteBuffer request, Function<Outcome<ByteBuffer>, Outcome<T>> reply) {
         Optional<DatabaseStateMachine> at = registry.serving();
-        return at.isEmpty() ? notYet() : submit(limit.entry(request, at.get()), reply);
+        return at.isEmpty() ? notYet() : submit(registry.limit().entry(request, at.get()), reply);
     }
 
     /**

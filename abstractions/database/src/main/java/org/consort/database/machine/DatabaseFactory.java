@@ -1,9 +1,12 @@
 package org.consort.database.machine;
 
+import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import org.consort.Group;
 import org.consort.database.Database;
 import org.consort.spi.Settings;
+import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
@@ -18,8 +21,12 @@ public final class DatabaseFactory implements ModelFactory {
     /** The model's name. */
     static final String NAME = "database";
 
+    static final Duration DEFAULT_LOCK_DELAY = Duration.ofSeconds(15);
+
     private static final int TRANSACTION_ATTEMPTS = 64;
     private static final String LIMIT = "limit.bytes";
+    private static final String LOCK_DELAY = "lock.delay.ms";
+    private static final long MAX_LOCK_DELAY_MILLIS = 3_600_000;
 
     /** Called by the service runtime or the service loader. */
     public DatabaseFactory() {}
@@ -35,11 +42,22 @@ public final class DatabaseFactory implements ModelFactory {
     }
 
     @Override
+    public WireVersion wire() {
+        return new WireVersion(1, Levels.LATEST);
+    }
+
+    @Override
+    public int requiredLevel(ByteBuffer payload) {
+        return RequestCodec.requiredLevel(payload);
+    }
+
+    @Override
     public Model create(Settings settings, Group group) {
-        Settings known = settings.allow(List.of(LIMIT));
+        Settings known = settings.allow(List.of(LIMIT, LOCK_DELAY));
         return new DatabaseModel(
                 group,
                 TRANSACTION_ATTEMPTS,
-                new HeapLimit(known.number(LIMIT, HeapLimit.FROM_BUDGET, 0, Long.MAX_VALUE)));
+                new HeapLimit(known.number(LIMIT, HeapLimit.FROM_BUDGET, 0, Long.MAX_VALUE)),
+                Duration.ofMillis(known.number(LOCK_DELAY, DEFAULT_LOCK_DELAY.toMillis(), 0, MAX_LOCK_DELAY_MILLIS)));
     }
 }

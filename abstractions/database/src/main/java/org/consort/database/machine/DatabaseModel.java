@@ -1,6 +1,8 @@
 package org.consort.database.machine;
 
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
@@ -16,8 +18,12 @@ final class DatabaseModel implements Model {
     private final DatabaseApi api;
 
     DatabaseModel(Group group, int attempts, HeapLimit limit) {
+        this(group, attempts, limit, DatabaseFactory.DEFAULT_LOCK_DELAY);
+    }
+
+    DatabaseModel(Group group, int attempts, HeapLimit limit, Duration lockDelay) {
         this.registry = new LocalRegistry(limit);
-        this.api = new DatabaseApi(group, registry, attempts, limit);
+        this.api = new DatabaseApi(group, registry, attempts, lockDelay);
     }
 
     @Override
@@ -31,7 +37,13 @@ final class DatabaseModel implements Model {
     }
 
     @Override
+    public void attach(ConcurrentMap<String, Object> shared) {
+        registry.delayedLocks().attach(shared);
+    }
+
+    @Override
     public Map<String, Object> detach() {
+        registry.leaveNotice().close();
         long revision = api.revision();
         return Map.of(
                 "tables",

@@ -9,10 +9,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.ErrorCode;
 import org.consort.Group.Condition;
+import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
@@ -56,6 +58,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     private final LocalRegistry registry;
     private final OutageMeter outages;
     private volatile DatabaseState state = DatabaseState.empty();
+    private volatile int level;
     private long epoch;
     private long timeline;
     private boolean isOldest;
@@ -82,6 +85,16 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
      */
     DatabaseState state() {
         return state;
+    }
+
+    /** Returns the group's version level of this model. May be called on any thread. */
+    int level() {
+        return level;
+    }
+
+    @Override
+    public void levelChanged(int raised) {
+        level = raised;
     }
 
     /** Frees the memory of the rows after this state machine has stopped. May be called on any thread. */
@@ -141,15 +154,18 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
             case RequestCodec.PUT_IF -> put(entry, in, true);
             case RequestCodec.DELETE_ONE -> delete(entry, in);
-            case RequestCodec.TRANSACTION -> transaction(entry, in, false);
-            case RequestCodec.YIELDING_TRANSACTION -> transaction(entry, in, true);
+            case RequestCodec.TRANSACTION, RequestCodec.YIELDING_TRANSACTION, RequestCodec.TEXTUAL_TRANSACTION ->
+                transaction(entry, in, kind);
             case RequestCodec.LARGE_TRANSACTION -> sharedTransaction(entry, in, RowBudget.large(state.store()));
             case RequestCodec.SHARED_TRANSACTION -> sharedTransaction(entry, in, RowBudget.ordinary(state.store()));
             case RequestCodec.CREATE -> create(entry, in);
             case RequestCodec.QUOTA -> quota(in);
             case RequestCodec.DROP -> drop(entry, in);
             case RequestCodec.DROP_IF_UNUSED -> dropIfUnused(entry, in);
-            case RequestCodec.LOCK -> lock(entry, in);
+            case RequestCodec.LOCK -> lock(entry, in, 0);
+            case RequestCodec.LOCK_WITH_DELAY -> lock(entry, in, Limits.ticks(in.getLong(1, Limits.MILLIS)));
+            case RequestCodec.FORFEIT -> forfeit(entry, in);
+            case RequestCodec.WAIVE_DELAYS -> waiveDelays(entry, in);
             case RequestCodec.UNLOCK -> unlock(entry, in);
             case RequestCodec.RENEW -> renew(entry, in);
             case RequestCodec.TICK -> tick(entry, in);
@@ -200,8 +216,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return NOTHING;
     }
 
-    private ByteBuffer transaction(Entry entry, ByteReader in, boolean yields) {
-        TransactionExecutor.Results results = commit(entry, in, yields, RowBudget.ordinary(state.store()));
+    private ByteBuffer transaction(Entry entry, ByteReader in, int kind) {
+        TransactionExecutor.Results results = commit(entry, in, kind, RowBudget.ordinary(state.store()));
         return entry.isLocal()
                 ? ResponseCodec.results(results, revision(entry), state.store().revision())
                 : NOTHING;
@@ -209,7 +225,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     private ByteBuffer sharedTransaction(Entry entry, ByteReader in, RowBudget budget) {
         long token = in.getLong();
-        TransactionExecutor.Results results = commit(entry, in, false, budget);
+        TransactionExecutor.Results results = commit(entry, in, RequestCodec.TRANSACTION, budget);
         if (entry.isLocal()) {
             if (budget.isCheapToCopy()) {
                 // Copy the result into the response, because a response survives an update of this bundle and a
@@ -224,7 +240,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return NOTHING;
     }
 
-    private TransactionExecutor.Results commit(Entry entry, ByteReader in, boolean yields, RowBudget budget) {
+    private TransactionExecutor.Results commit(Entry entry, ByteReader in, int kind, RowBudget budget) {
         long clockMillis = in.getLong();
         Optional<LockHold> lock = Optional.empty();
         boolean unlocks = false;
@@ -232,7 +248,8 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             lock = Optional.of(state.locks().held(Fields.grant(in), entry.sender()));
             unlocks = in.getFlag();
         }
-        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry, budget).run(in, yields);
+        TransactionExecutor.Results results = new TransactionExecutor(state, lock, entry, budget, addition(kind))
+                .run(in, kind == RequestCodec.YIELDING_TRANSACTION);
         state.store().expiring().advanceClock(clockMillis);
 
         registry.watchers().wake(this);
@@ -241,6 +258,13 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         }
         arm();
         return results;
+    }
+
+    private Addition addition(int kind) {
+        if (kind == RequestCodec.TEXTUAL_TRANSACTION) {
+            return Addition.BINARY_OR_DECIMAL;
+        }
+        return level >= Levels.TEXT_IN_ADDITIONS ? Addition.BINARY : Addition.UNCHECKED;
     }
 
     private ByteBuffer create(Entry entry, ByteReader in) {
@@ -347,7 +371,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         return published(entry);
     }
 
-    private ByteBuffer lock(Entry entry, ByteReader in) {
+    private ByteBuffer lock(Entry entry, ByteReader in, long delay) {
         long token = in.getLong();
         long lease = in.getLong(0, Limits.MILLIS);
         long timeout = in.getLong(-1, Limits.MILLIS);
@@ -357,6 +381,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         LockHold hold = new LockHold(entry.index(), owner, entry.sender());
         hold.purpose = LockHold.Purpose.of(in.getByte());
         hold.permits = in.getInt();
+        hold.delay = delay;
         hold.lease = lease == 0 ? 0 : Limits.ticks(lease);
         hold.deadline = timeout > 0 ? state.store().ticks() + Limits.ticks(timeout) : 0;
         for (int left = in.getInt(1, LockRequest.MAX_SCOPES); left > 0; left--) {
@@ -367,10 +392,17 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
                 hold.purpose != LockHold.Purpose.PERMIT
                         || hold.permits > 0 && hold.scopes().size() == 1 && hold.isFirstOfOwner(),
                 "an invalid request for a permit");
+        if (hold.purpose == LockHold.Purpose.PERMIT && level >= Levels.CHECKED_PERMITS) {
+            state.locks().checkPermits(hold);
+        }
         state.locks().request(hold, receipt(entry), timeout != 0, state.store().ticks());
         arm();
         if (hold.isHeld()) {
-            return entry.isLocal() ? Responses.number(state.locks().tokenBase()) : NOTHING;
+            if (!entry.isLocal()) {
+                return NOTHING;
+            }
+            registry.delayedLocks().granted(hold);
+            return Responses.number(state.locks().tokenBase());
         }
         if (entry.isLocal()) {
             hold.caller = registry.callers().take(token);
@@ -386,10 +418,46 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private ByteBuffer unlock(Entry entry, ByteReader in) {
-        LockHold hold = state.locks().held(Fields.grant(in), entry.sender());
+        LockHandle grant = Fields.grant(in);
+        // The member of a delayed lock may no longer exist, so any member can release it.
+        LockHold hold = state.locks()
+                .find(grant)
+                .filter(found -> found.isDelayed)
+                .orElseGet(() -> state.locks().held(grant, entry.sender()));
         in.atEnd();
         release(List.of(hold), receipt(entry));
         return NOTHING;
+    }
+
+    private ByteBuffer forfeit(Entry entry, ByteReader in) {
+        LockHold hold = state.locks().held(Fields.grant(in), entry.sender());
+        in.atEnd();
+        lose(List.of(hold), receipt(entry));
+        return NOTHING;
+    }
+
+    private ByteBuffer waiveDelays(Entry entry, ByteReader in) {
+        MemberId member = in.getId();
+        in.atEnd();
+        List<LockHold> holds = state.locks().of(member::equals);
+        holds.forEach(hold -> hold.delay = 0);
+        release(holds.stream().filter(hold -> hold.isDelayed).toList(), receipt(entry));
+        return NOTHING;
+    }
+
+    /** Takes locks and requests from their members. A held lock with a lock delay stays until that has passed. */
+    private void lose(List<LockHold> lost, Receipt at) {
+        List<LockHold> gone = new ArrayList<>();
+        for (LockHold hold : lost) {
+            if (!hold.isHeld() || hold.delay == 0) {
+                gone.add(hold);
+            } else if (!hold.isDelayed) {
+                state.locks().delay(hold, state.store().ticks());
+                registry.releaseListeners().check(this, hold.lock());
+            }
+        }
+        release(gone, at);
+        arm();
     }
 
     private ByteBuffer renew(Entry entry, ByteReader in) {
@@ -469,11 +537,16 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         // Notify the release listeners before completing the new grants, so that a previous holder at this member
         // learns of its loss first.
         gone.forEach(hold -> registry.releaseListeners().check(this, hold.lock()));
+        for (LockHold hold : gone) {
+            if (hold.isHeld()) {
+                registry.delayedLocks().unused(hold.handle());
+            }
+        }
         for (LockHold hold : passed.granted()) {
-            replyTo(
-                    hold,
-                    new Outcome.Done<>(
-                            at, new LockHandle(hold.lock(), hold.token().orElseThrow())));
+            if (hold.caller.isPresent()) {
+                registry.delayedLocks().granted(hold);
+            }
+            replyTo(hold, new Outcome.Done<>(at, hold.handle()));
         }
         for (LockHold hold : passed.victims()) {
             replyTo(hold, new Outcome.Rejected<>(DatabaseError.DEADLOCK, hold + " would deadlock with other locks"));
@@ -502,12 +575,31 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         isOldest = view.oldest().id().equals(self());
         armed = -1;
         overdue = -1;
-        release(state.locks().of(member -> !view.contains(member)), new Receipt(epoch, view.index()));
+        List<LockHold> lost = state.locks().of(member -> !view.contains(member));
+        if (view.number() == 1) {
+            // The group was restored from a backup, so the holders belong to a group that has ended.
+            release(lost, new Receipt(epoch, view.index()));
+        } else {
+            lose(lost, new Receipt(epoch, view.index()));
+        }
         if (state.store().requeueAbandoned(view, state.revisionAt(view.index()))) {
             registry.watchers().wake(this);
         }
         outages.viewChanged(view, state);
         arm();
+        if (view.contains(self())) {
+            // The member accepts submissions only after its first view has been applied.
+            context().execute(() -> {
+                registry.delayedLocks().viewChanged(this);
+                registry.leaveNotice().viewChanged(this);
+            });
+        }
+    }
+
+    @Override
+    public CompletableFuture<?> prepareToLeave() {
+        registry.leaveNotice().send(this);
+        return CompletableFuture.completedFuture(null);
     }
 
     /**
@@ -561,6 +653,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
 
     @Override
     public void stop() {
+        registry.delayedLocks().stopWatching();
         for (LockHold hold : new ArrayList<>(state.locks().all())) {
             replyTo(
                     hold,

@@ -19,6 +19,8 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
     private final Watchers watchers = new Watchers(this);
     private final OrphanedLocks orphans = new OrphanedLocks(this);
     private final ReleaseListeners releaseListeners = new ReleaseListeners(this);
+    private final DelayedLocks delayedLocks = new DelayedLocks();
+    private final LeaveNotice leaveNotice = new LeaveNotice(this);
 
     private final HeapLimit limit;
 
@@ -54,6 +56,14 @@ final class LocalRegistry extends ModelRegistry<DatabaseStateMachine, DatabaseCo
 
     ReleaseListeners releaseListeners() {
         return releaseListeners;
+    }
+
+    DelayedLocks delayedLocks() {
+        return delayedLocks;
+    }
+
+    LeaveNotice leaveNotice() {
+        return leaveNotice;
     }
 
     OrphanedLocks orphans() {

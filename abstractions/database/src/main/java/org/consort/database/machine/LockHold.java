@@ -10,7 +10,7 @@ import org.consort.Receipt;
 import org.consort.database.LockHandle;
 import org.consort.spi.MalformedException;
 
-/** A lock request, which is either granted or waiting. Accessed only on the group's thread. */
+/** A lock request, which is either granted or waiting. Changed only on the group's thread. */
 final class LockHold implements Comparable<LockHold> {
 
     /** The kind of lock holder. The ordinals are stored in log entries and snapshots, so the order must not change. */
@@ -48,9 +48,15 @@ final class LockHold implements Comparable<LockHold> {
     /** The length of the lease in ticks, or 0 if the lock has no lease and may be held until the member leaves. */
     long lease;
 
+    /** The lock delay in ticks, or 0 if the lock passes on as soon as its member is out of the view. */
+    volatile long delay;
+
+    /** True if the lock was lost, but still blocks other requests because its holder may be working. */
+    volatile boolean isDelayed;
+
     /**
-     * The tick at which the request times out (while it waits) or its lease expires (while it is held), or 0 if there
-     * is no deadline.
+     * The tick at which the request times out (while it waits), or at which its lease or delay ends (after the grant),
+     * or 0 if there is no deadline.
      */
     long deadline;
 
@@ -122,6 +128,12 @@ final class LockHold implements Comparable<LockHold> {
         token = Optional.of(at);
     }
 
+    /** Returns the handle of a lock that was granted. */
+    LockHandle handle() {
+        return new LockHandle(lock, token.orElseThrow());
+    }
+
+    /** Returns true if the lock was granted, even if it is delayed by now. */
     boolean isHeld() {
         return token.isPresent();
     }

@@ -1,5 +1,6 @@
 package org.consort.database.machine;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>There is one exception to the order: a request overtakes an earlier request that is itself waiting for a lock of
  * the later request's owner. Queuing behind that earlier request would deadlock.
+ *
+ * <p>A <em>delayed</em> lock keeps its place, so it blocks other requests as before. For writes, and for its own
+ * member, it is no longer held.
  */
 final class LockTable {
 
@@ -111,7 +115,12 @@ final class LockTable {
 
     /** Returns true if the granted lock is still held. May be called on any thread. */
     boolean isHeld(LockHandle grant) {
-        return find(grant.lock()).flatMap(LockHold::token).equals(Optional.of(grant.token()));
+        return find(grant).filter(hold -> !hold.isDelayed).isPresent();
+    }
+
+    /** Returns the held or delayed lock that a handle refers to. */
+    Optional<LockHold> find(LockHandle grant) {
+        return find(grant.lock()).filter(hold -> hold.token().equals(Optional.of(grant.token())));
     }
 
     /** Returns all held and waiting locks, oldest request first. */
@@ -147,7 +156,7 @@ final class LockTable {
      */
     LockHold held(LockHandle grant) {
         LockHold hold = holds.get(grant.lock());
-        if (hold == null || !hold.token().equals(Optional.of(grant.token()))) {
+        if (hold == null || hold.isDelayed || !hold.token().equals(Optional.of(grant.token()))) {
             throw new DeclinedException(
                     DatabaseError.STALE_TOKEN,
                     "lock " + grant.lock() + " with token " + grant.token() + " is no longer held: it was released,"
@@ -186,24 +195,32 @@ final class LockTable {
         admit(hold);
     }
 
-    /** Returns the locks as the public API presents them. The list is cached until the locks change. */
-    List<LockInfo> info() {
+    /** See {@link Semaphores#checkPermits}. */
+    void checkPermits(LockHold request) {
+        semaphores.checkPermits(request);
+    }
+
+    /**
+     * Returns the locks as the public API presents them. The list is cached until the locks change, unless it has a
+     * delay, which changes with each tick.
+     */
+    List<LockInfo> info(long ticks) {
         List<LockInfo> known = info;
         if (known == null) {
             known = holds.values().stream()
                     .filter(hold -> hold.purpose != LockHold.Purpose.TURN)
-                    .map(this::info)
+                    .map(hold -> info(hold, ticks))
                     .toList();
-            info = known;
+            info = known.stream().anyMatch(lock -> lock.delay().isPresent()) ? null : known;
         }
         return known;
     }
 
-    Optional<LockInfo> info(long lock) {
-        return find(lock).filter(hold -> hold.purpose != LockHold.Purpose.TURN).map(this::info);
+    Optional<LockInfo> info(long lock, long ticks) {
+        return find(lock).filter(hold -> hold.purpose != LockHold.Purpose.TURN).map(hold -> info(hold, ticks));
     }
 
-    private LockInfo info(LockHold hold) {
+    private LockInfo info(LockHold hold, long ticks) {
         return new LockInfo(
                 hold.lock(),
                 hold.owner(),
@@ -214,7 +231,10 @@ final class LockTable {
                         ? List.of()
                         : blockers(hold, MAX_REPORTED_BLOCKERS).stream()
                                 .map(LockHold::lock)
-                                .toList());
+                                .toList(),
+                hold.isDelayed
+                        ? Optional.of(Duration.ofMillis((hold.deadline - ticks) * Limits.TICK_MILLIS))
+                        : Optional.empty());
     }
 
     /** Adds a held or waiting lock to the table. The lock comes from a new request or from a snapshot. */
@@ -261,6 +281,15 @@ final class LockTable {
         deadlines.remove(hold);
         hold.lease = lease;
         hold.deadline = ticks + lease;
+        deadlines.add(hold);
+    }
+
+    /** Starts the delay of a held lock. The delay does not extend the lock's lease. */
+    void delay(LockHold hold, long ticks) {
+        info = null;
+        deadlines.remove(hold);
+        hold.isDelayed = true;
+        hold.deadline = Math.min(ticks + hold.delay, hold.deadline > 0 ? hold.deadline : Long.MAX_VALUE);
         deadlines.add(hold);
     }
 
@@ -428,7 +457,7 @@ final class LockTable {
      */
     void checkWrite(Table table, byte[] key, Optional<LockHold> by) {
         if (by.isEmpty()) {
-            if (table.scopes.anyHeldOver(key, scope -> true)) {
+            if (table.scopes.anyHeldOver(key, scope -> !scope.hold().isDelayed)) {
                 throw new DeclinedException(
                         DatabaseError.LOCKED,
                         "the row is locked in table '" + table.name + "': acquire the lock, and write under it");
@@ -436,7 +465,7 @@ final class LockTable {
         } else {
             long owner = by.get().owner();
             if (!table.scopes.anyHeldOver(
-                    key, scope -> scope.exclusive() && scope.hold().owner() == owner)) {
+                    key, scope -> scope.exclusive() && scope.hold().owner() == owner && !scope.hold().isDelayed)) {
                 throw new DeclinedException(
                         DatabaseError.NOT_COVERED,
                         "no exclusive lock of this owner covers the row in table '" + table.name + "'");

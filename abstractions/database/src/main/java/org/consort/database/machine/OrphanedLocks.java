@@ -31,6 +31,11 @@ final class OrphanedLocks {
         registry.serving().ifPresent(machine -> machine.context().submitUntilOrdered(entry));
     }
 
+    private void abandon(long lock) {
+        registry.delayedLocks().unused(lock);
+        release(RequestCodec.abandon(lock));
+    }
+
     /**
      * Arranges for a lock request to be withdrawn as soon as its caller cancels the future or stops waiting for another
      * reason.
@@ -39,7 +44,7 @@ final class OrphanedLocks {
         unanswered.add(caller);
         caller.whenComplete((reply, failure) -> {
             if (unanswered.remove(caller)) {
-                release(RequestCodec.abandon(lock));
+                abandon(lock);
             }
         });
     }
@@ -51,7 +56,7 @@ final class OrphanedLocks {
     void answer(CompletableFuture<Outcome<LockHandle>> caller, Outcome<LockHandle> reply) {
         unanswered.remove(caller);
         if (!caller.complete(reply) && reply instanceof Outcome.Done<LockHandle> granted) {
-            release(RequestCodec.abandon(granted.value().lock()));
+            abandon(granted.value().lock());
         }
     }
 
@@ -66,7 +71,7 @@ final class OrphanedLocks {
                     && (!hold.isHeld()
                             || hold.purpose == LockHold.Purpose.BODY
                             || hold.purpose == LockHold.Purpose.TURN)) {
-                release(RequestCodec.abandon(hold.lock()));
+                abandon(hold.lock());
             }
         }
     }

@@ -3,6 +3,7 @@ package org.consort.database.machine;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import org.consort.MemberId;
 import org.consort.database.Comparison;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
@@ -51,6 +52,18 @@ final class RequestCodec {
 
     static final int DROP_IF_UNUSED = 22;
 
+    /** Like {@code LOCK}, but the entry begins with the lock delay. */
+    static final int LOCK_WITH_DELAY = 23;
+
+    /** Starts the delay of one of the sender's locks. */
+    static final int FORFEIT = 24;
+
+    /** States that a member has crashed or is leaving, so that its locks need no delay. */
+    static final int WAIVE_DELAYS = 25;
+
+    /** A transaction whose additions also accept decimal text. */
+    static final int TEXTUAL_TRANSACTION = 26;
+
     /** This constant and the following ones encode the kind of a step in a transaction. */
     static final int IF_REVISION = 1;
 
@@ -70,7 +83,19 @@ final class RequestCodec {
     static final int CLAIM = 15;
     static final int REQUEUE = 16;
 
+    private static final int LIMITS_BYTES = 1 + 2 * Long.BYTES;
+
     private RequestCodec() {}
+
+    /** See {@link org.consort.spi.model.ModelFactory#requiredLevel}. */
+    static int requiredLevel(ByteBuffer entry) {
+        int start = entry.hasRemaining() && entry.get(0) == LIMITS ? LIMITS_BYTES : 0;
+        return switch (start < entry.limit() ? entry.get(start) : 0) {
+            case LOCK_WITH_DELAY, FORFEIT, WAIVE_DELAYS -> Levels.LOCK_DELAYS;
+            case TEXTUAL_TRANSACTION -> Levels.TEXT_IN_ADDITIONS;
+            default -> 0;
+        };
+    }
 
     static ByteBuffer put(String table, Key key, byte[] value) {
         return row(PUT_ONE, table, key, value.length).putRaw(value).buffer();
@@ -116,7 +141,7 @@ final class RequestCodec {
     }
 
     static ByteBuffer withLimits(long rowBytes, long historyBytes, ByteBuffer request) {
-        return new ByteWriter(17 + request.remaining())
+        return new ByteWriter(LIMITS_BYTES + request.remaining())
                 .putByte(LIMITS)
                 .putLong(rowBytes)
                 .putLong(historyBytes)
@@ -130,6 +155,14 @@ final class RequestCodec {
 
     static ByteBuffer unlock(LockHandle grant) {
         return Fields.putGrant(new ByteWriter(32).putByte(UNLOCK), grant).buffer();
+    }
+
+    static ByteBuffer forfeit(LockHandle grant) {
+        return Fields.putGrant(new ByteWriter(32).putByte(FORFEIT), grant).buffer();
+    }
+
+    static ByteBuffer waiveDelays(MemberId member) {
+        return new ByteWriter(96).putByte(WAIVE_DELAYS).putId(member).buffer();
     }
 
     static ByteBuffer renew(LockHandle grant, Duration lease) {
@@ -173,14 +206,20 @@ final class RequestCodec {
     }
 
     /**
-     * Encodes a lock request.
+     * Encodes a lock request. A request without an explicit lock delay has none.
      *
      * @param token identifies the caller at the member that sends the request
      * @param permits the semaphore's number of permits, if the request is for a permit
      */
     static ByteBuffer lock(long token, LockRequest request, LockHold.Purpose purpose, int permits) {
-        ByteWriter out =
-                new ByteWriter(64 + 64 * request.scopes().size()).putByte(LOCK).putLong(token);
+        ByteWriter out = new ByteWriter(72 + 64 * request.scopes().size());
+        long delayMillis = request.lockDelay().map(Duration::toMillis).orElse(0L);
+        if (delayMillis > 0) {
+            out.putByte(LOCK_WITH_DELAY).putLong(delayMillis);
+        } else {
+            out.putByte(LOCK);
+        }
+        out.putLong(token);
         out.putLong(request.lease().map(Duration::toMillis).orElse(0L));
         out.putLong(request.timeout().map(Duration::toMillis).orElse(-1L));
         out.putFlag(request.heldLock().isPresent());

@@ -26,6 +26,8 @@ final class RowVersion {
     static final byte CLAIMED = 5;
     /** Like {@link #DROPPED}, but the table had no rows, so watches have missed nothing. */
     static final byte DROPPED_UNUSED = 6;
+    /** Like {@link #PUT}, for the result of an {@link Addition} whose bytes could be mistaken for text. */
+    static final byte NUMBER = 7;
 
     static final byte[] NO_VALUE = {};
 
@@ -111,7 +113,7 @@ final class RowVersion {
     }
 
     static boolean isRow(byte kind) {
-        return kind == PUT || isInQueue(kind);
+        return kind == PUT || kind == NUMBER || isInQueue(kind);
     }
 
     static boolean isInQueue(byte kind) {

@@ -6,7 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.consort.database.DatabaseError;
 import org.consort.database.Key;
+import org.consort.models.DeclinedException;
 
 /**
  * The semaphore permits that are held or waited for. The permits of one semaphore, which a key identifies, are granted
@@ -47,6 +49,22 @@ final class Semaphores {
             permits.setOf(permit).remove(permit);
             return permits.held().isEmpty() && permits.waiting().isEmpty() ? null : permits;
         });
+    }
+
+    /** Refuses a request if its semaphore is in use with another number of permits. */
+    void checkPermits(LockHold request) {
+        Name name = Name.of(request);
+        Permits permits = all.get(name);
+        if (permits == null) {
+            return;
+        }
+        int inUse = (permits.held().isEmpty() ? permits.waiting() : permits.held()).first().permits;
+        if (inUse != request.permits) {
+            throw new DeclinedException(
+                    DatabaseError.CONFLICT,
+                    "semaphore '" + name.key() + "' is in use with a count of " + inUse + ", not " + request.permits
+                            + ": use the same count everywhere, or change it when no permit is held");
+        }
     }
 
     /**

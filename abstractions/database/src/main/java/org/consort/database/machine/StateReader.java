@@ -75,7 +75,9 @@ final class StateReader {
             last = hold.lock();
             locks.admit(hold);
         }
-        head.atEnd();
+        while (head.remaining() > 0) {
+            readDelay(head, locks);
+        }
         for (Table table : tables.values()) {
             readRows(store, table);
         }
@@ -132,6 +134,13 @@ final class StateReader {
             }
         }
         return hold;
+    }
+
+    private static void readDelay(ByteReader head, LockTable locks) {
+        LockHold hold = locks.find(head.getLong()).orElseThrow(() -> new MalformedException("a delay without a lock"));
+        hold.delay = natural(head);
+        hold.isDelayed = head.getFlag();
+        head.check(!hold.isDelayed || hold.isHeld() && hold.deadline > 0, "an invalid delay");
     }
 
     private void readRows(RowStore store, Table table) throws IOException {
@@ -210,9 +219,11 @@ final class StateReader {
         long lifeStart = expires == 0 ? at : at - natural(fields);
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
-        in.check(kind >= RowVersion.PUT && kind <= RowVersion.DROPPED_UNUSED, "a version of unknown kind");
+        in.check(kind >= RowVersion.PUT && kind <= RowVersion.NUMBER, "a version of unknown kind");
         in.check(length >= 0 && length <= (RowVersion.isRow(kind) ? Limits.VALUE_BYTES : 0), "a value is too large");
-        in.check(kind == RowVersion.PUT || expires == 0 && lease == Lease.NONE, "a deleted row that expires");
+        in.check(
+                kind == RowVersion.PUT || kind == RowVersion.NUMBER || expires == 0 && lease == Lease.NONE,
+                "a deleted row that expires");
         in.check(lifeStart >= 0, "a time to live that began before the log");
         in.check(
                 !RowVersion.isInQueue(kind) || versions.key.length > Transaction.SEQUENCE_BYTES,

@@ -189,6 +189,12 @@ final class StateSnapshot implements Snapshot {
         for (LockHold hold : locks) {
             write(out, hold);
         }
+        // The delays come last, so that a state without them has the format of level 0.
+        for (LockHold hold : locks) {
+            if (hold.delay > 0) {
+                out.putLong(hold.lock()).putLong(hold.delay).putFlag(hold.isDelayed);
+            }
+        }
         return out.toBytes();
     }
 

@@ -46,6 +46,7 @@ final class TransactionExecutor {
 
     private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     private final RowBudget budget;
+    private final Addition addition;
     private int enqueued;
 
     /** Identifies a row. */
@@ -87,13 +88,15 @@ final class TransactionExecutor {
     /** The results of the steps; see {@link org.consort.database.CommitResult}. */
     record Results(List<Optional<RowVersion>> rows, List<Boolean> branches, List<Range> ranges) {}
 
-    TransactionExecutor(DatabaseState state, Optional<LockHold> lock, Entry entry, RowBudget budget) {
+    TransactionExecutor(
+            DatabaseState state, Optional<LockHold> lock, Entry entry, RowBudget budget, Addition addition) {
         this.store = state.store();
         this.locks = state.locks();
         this.lock = lock.filter(hold -> hold.purpose.blocksWrites());
         this.at = state.revisionAt(entry.index());
         this.sender = entry.sender();
         this.budget = budget;
+        this.addition = addition;
     }
 
     /**
@@ -213,10 +216,11 @@ final class TransactionExecutor {
         if (row == null) {
             throw conflict(rowKey, "it does not exist, so it can't be updated");
         }
+        byte kind = value.isEmpty() && row.kind == RowVersion.NUMBER ? RowVersion.NUMBER : RowVersion.PUT;
         if (lease.isPresent()) {
-            stage(rowKey, value.orElse(row.value), 0, lease.getAsLong());
+            stage(rowKey, new RowStore.Draft(kind, value.orElse(row.value), 0, lease.getAsLong(), at, sender));
         } else {
-            stage(rowKey, row.updated(RowVersion.PUT, value.orElse(row.value), at, sender));
+            stage(rowKey, row.updated(kind, value.orElse(row.value), at, sender));
         }
     }
 
@@ -264,18 +268,12 @@ final class TransactionExecutor {
 
     private void add(RowKey rowKey, long delta, long least) {
         RowVersion row = row(rowKey);
-        if (row != null && row.value.length != Long.BYTES) {
-            throw conflict(rowKey, "its value has " + row.value.length + " bytes, so it is not a number");
-        }
-        long number = row == null ? 0 : ByteBuffer.wrap(row.value).getLong();
-        long sum = number + delta;
-        if (((number ^ sum) & (delta ^ sum)) < 0 || sum < least) {
-            throw conflict(rowKey, number + " plus " + delta + " would be less than " + least + ", or would overflow");
-        }
-        byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(0, sum).array();
+        Addition.Sum sum = addition.add(rowKey.table(), rowKey.key(), row, delta, least);
         stage(
                 rowKey,
-                row == null ? new RowStore.Draft(value, at, sender) : row.updated(RowVersion.PUT, value, at, sender));
+                row == null
+                        ? new RowStore.Draft(sum.kind(), sum.value(), 0, Lease.NONE, at, sender)
+                        : row.updated(sum.kind(), sum.value(), at, sender));
         get(rowKey);
     }
 

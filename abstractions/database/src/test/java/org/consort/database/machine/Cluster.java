@@ -17,6 +17,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     /** The heap limit for rows at each member. */
     static final long HEAP_BYTES = 16L << 20;
 
+    private int level;
+
     Cluster(int members) {
         this(members, 0);
     }
@@ -24,6 +26,13 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     Cluster(int members, long bootstrapMillis) {
         super(members, bootstrapMillis);
         start();
+    }
+
+    /** Raises the version level from 0 to the latest one. */
+    Cluster raised() {
+        level = Levels.LATEST;
+        nodes.forEach(node -> node.machine.levelChanged(level));
+        return this;
     }
 
     Database at(int node) {
@@ -50,6 +59,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
                     member,
                     group -> new DatabaseModel(group, 8, new HeapLimit(HEAP_BYTES)),
                     DatabaseStateMachine.class);
+            machine.levelChanged(level);
         }
     }
 }

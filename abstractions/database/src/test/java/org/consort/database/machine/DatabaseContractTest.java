@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.database.Comparison;
@@ -100,6 +101,10 @@ class DatabaseContractTest extends HandoverContract {
                                 .build(),
                         0);
             case 21 -> RequestCodec.outage(random.between(1, 60), random.below(900), 0);
+            case 22 ->
+                RequestCodec.lock(3, LockRequest.exclusive(table, key).lockDelay(Duration.ofMillis(200)), purpose, 2);
+            case 23 ->
+                random.chance(0.8) ? RequestCodec.forfeit(grant) : RequestCodec.waiveDelays(new MemberId("b", 1));
             default -> RequestCodec.put(table, key, value);
         };
     }

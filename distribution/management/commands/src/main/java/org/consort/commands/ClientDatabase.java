@@ -12,6 +12,7 @@ import org.consort.database.CommitResult;
 import org.consort.database.Database;
 import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.LockHandle;
@@ -106,7 +107,7 @@ public final class ClientDatabase {
         if (transaction.lock().isPresent()) {
             checkLock(transaction.lock().get());
         }
-        return Outcomes.done(request, () -> database.submit(transaction));
+        return Outcomes.done(request, () -> ExtendedDatabase.of(database).submitTextual(transaction));
     }
 
     /**

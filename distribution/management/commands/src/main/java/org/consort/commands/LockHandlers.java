@@ -28,7 +28,7 @@ final class LockHandlers {
 
         return List.of(
                 new Command("lock list", "List held and requested locks", "GET ~/locks")
-                        .prints("locks: lock member held token scopes waitsFor"),
+                        .prints("locks: lock member held token scopes waitsFor passesOn"),
                 new Command(
                                 "lock take TABLE [KEY] [--lease DURATION] [--wait DURATION]",
                                 "Lock a table or a row",
@@ -73,6 +73,10 @@ final class LockHandlers {
                         .map(scope -> scope.table() + scope.range() + (scope.exclusive() ? "" : " shared"))
                         .toList());
         facts.put("waitsFor", info.waitsFor());
+        info.delay().ifPresent(delay -> {
+            facts.put("delayMillis", delay.toMillis());
+            facts.put("passesOn", "when " + info.member().name() + " releases it, or in " + delay.toSeconds() + " s");
+        });
         return facts;
     }
 

@@ -18,7 +18,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 class ConsortLockRegistryTest {
 
     @RegisterExtension
-    final ConsortExtension consort = ConsortExtension.withMembers(3);
+    final ConsortExtension consort =
+            ConsortExtension.withMembers(3).settings(settings -> settings.with("database.lock.delay.ms", "500"));
 
     private LockRegistry registry(String member) {
         return new ConsortLockRegistry(consort.group(member));

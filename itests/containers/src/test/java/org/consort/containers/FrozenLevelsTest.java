@@ -1,0 +1,166 @@
+package org.consort.containers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.consort.Group;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
+import org.consort.Outcome;
+import org.consort.RejectedException;
+import org.consort.database.Database;
+import org.consort.database.DatabaseError;
+import org.consort.database.ExtendedDatabase;
+import org.consort.database.Key;
+import org.consort.database.LockHandle;
+import org.consort.database.LockRequest;
+import org.consort.database.Transaction;
+import org.consort.objects.DistributedCountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Reads a log with the entries and the state that level 1 of the database has added. Never change these files; see
+ * {@link FrozenFilesTest}. The same data is once in the snapshot, and once in the entries after it.
+ */
+@NeedsAddons
+class FrozenLevelsTest {
+
+    private static final String LOG = "log-frozen";
+    private static final Path LEVEL_0 = Path.of("src/test/resources/formats/0.1", LOG);
+    private static final Path LEVEL_1 = Path.of("src/test/resources/levels/formats/database-1", LOG);
+    private static final List<String> PARTS = List.of("snapshot", "entries");
+    private static final Key TEXT = Key.of("text");
+    private static final Key NUMBER = Key.of("number");
+    private static final Key HELD = Key.of("held");
+    private static final Key FORFEITED = Key.of("forfeited");
+    private static final byte[] DIGITS = "20270109".getBytes(UTF_8);
+    private static final long LOOKS_LIKE_TEXT = ByteBuffer.wrap(DIGITS).getLong();
+
+    @TempDir
+    private Path data;
+
+    @Test
+    void node_recovers_from_a_log_of_level_1() throws IOException {
+        copy(LEVEL_1, log());
+        try (Node node = start(data)) {
+            Group group = join(node);
+            Database database = group.get(Database.class);
+            for (String part : PARTS) {
+                assertEquals(
+                        "20270110",
+                        database.read(part, TEXT).join().orElseThrow().text());
+                assertTrue(database.get(part, HELD).isPresent()
+                        && database.get(part, FORFEITED).isPresent());
+                assertEquals(
+                        LOOKS_LIKE_TEXT + 1,
+                        database.submit(Transaction.builder()
+                                        .add(part, NUMBER, 1)
+                                        .build())
+                                .join()
+                                .rows()
+                                .get(0)
+                                .orElseThrow()
+                                .number());
+                assertEquals(2, DistributedCountDownLatch.of(group, part, 3).getCount());
+                assertThrows(RejectedException.class, DistributedCountDownLatch.of(group, part, 4)::getCount);
+            }
+            assertEquals(List.of(), database.locks().join());
+        }
+    }
+
+    @Test
+    void group_of_level_0_delays_no_lock_until_its_level_is_raised() throws IOException {
+        copy(LEVEL_0, log());
+        try (Node node = start(data)) {
+            Group group = join(node);
+            ExtendedDatabase database = ExtendedDatabase.of(group.get(Database.class));
+            LockRequest request = LockRequest.exclusive("entries", HELD).timeout(Duration.ZERO);
+            database.forfeit(database.lock(request).join()).join();
+            assertEquals(List.of(), database.locks().join());
+
+            group.admin().raiseVersionLevels().join();
+
+            database.forfeit(database.lock(request).join()).join();
+            assertTrue(Outcome.of(database.lock(request)).join().isRejected(DatabaseError.LOCKED));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "consort.freeze.database", matches = "1")
+    void generate_the_frozen_log_of_level_1() throws IOException {
+        assertFalse(Files.exists(LEVEL_1));
+        Files.createDirectories(log());
+        try (Node node = start(data.resolve("first"));
+                OutputStream backup = Files.newOutputStream(log().resolve("backup"))) {
+            Group group = join(node);
+            write(group, "snapshot");
+            group.admin().backup(backup).join();
+        }
+        try (Node node = start(data)) {
+            write(join(node), "entries");
+        }
+        Files.delete(log().resolve("lock"));
+        copy(log(), LEVEL_1);
+    }
+
+    private static void write(Group group, String part) {
+        ExtendedDatabase database = ExtendedDatabase.of(group.get(Database.class));
+        database.create(part).join();
+        database.submitTextual(Transaction.builder()
+                        .put(part, TEXT, DIGITS)
+                        .add(part, TEXT, 1)
+                        .add(part, NUMBER, LOOKS_LIKE_TEXT)
+                        .build())
+                .join();
+        LockHandle held = database.lock(LockRequest.exclusive(part, HELD)).join();
+        database.submit(Transaction.builder()
+                        .put(part, HELD, DIGITS)
+                        .withLock(held)
+                        .build())
+                .join();
+        database.forfeit(database.lock(LockRequest.exclusive(part, FORFEITED)).join())
+                .join();
+        database.put(part, FORFEITED, DIGITS).join();
+        DistributedCountDownLatch.of(group, part, 3).countDown();
+    }
+
+    private Path log() {
+        return data.resolve("a").resolve(LOG);
+    }
+
+    private static Node start(Path data) {
+        return Node.start(NodeSettings.named("a").with("tcp", "port", "0").data(data));
+    }
+
+    private static Group join(Node node) {
+        Group group = node.join(GroupSettings.named("frozen")
+                .protocol("quorum")
+                .with("quorum.storage", "durable")
+                .with("bootstrap.delay.ms", "0"));
+        group.joined().join();
+        return group;
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        Files.createDirectories(to);
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.copy(file, to.resolve(file.getFileName()));
+            }
+        }
+    }
+}
