@@ -38,6 +38,11 @@ abstract class ForwardingMachine implements StateMachine {
     }
 
     @Override
+    public void levelChanged(int level) {
+        machine.levelChanged(level);
+    }
+
+    @Override
     public void tallied(Tally tally, long index) {
         machine.tallied(tally, index);
     }

@@ -1,8 +1,10 @@
 package org.consort.simulation;
 
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
+import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.model.StateMachine;
@@ -25,6 +27,16 @@ abstract class WrappedFactory implements ModelFactory {
     @Override
     public final Class<?> type() {
         return wrapped.type();
+    }
+
+    @Override
+    public WireVersion wire() {
+        return wrapped.wire();
+    }
+
+    @Override
+    public int requiredLevel(ByteBuffer payload) {
+        return wrapped.requiredLevel(payload);
     }
 
     /** Returns the same model with a different state machine. */
