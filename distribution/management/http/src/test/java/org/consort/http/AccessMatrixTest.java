@@ -28,6 +28,7 @@ import org.consort.commands.NodeServices;
 import org.consort.commands.Problem;
 import org.consort.commands.Routes;
 import org.consort.database.Database;
+import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
@@ -274,6 +275,30 @@ class AccessMatrixTest {
 
         assertFalse(send(Client.WRITE, list, "", lock).toString().contains("hidden"));
         assertTrue(send(Client.OPERATE, list, "", lock).toString().contains("hidden"));
+    }
+
+    @Test
+    void operator_sees_and_releases_a_delayed_lock() throws InterruptedException {
+        LockHandle lock =
+                database().lock(LockRequest.exclusive("t", Key.of("lost"))).join();
+        ExtendedDatabase.of(database()).forfeit(lock).join();
+
+        String list =
+                send(Client.OPERATE, Rule.of("WRITE GET ~/locks"), "", lock).toString();
+        send(Client.OPERATE, Rule.of("WRITE DELETE ~/locks/{lock}?token={token}"), "", lock);
+
+        assertTrue(list.contains("when a releases it, or in "), list);
+        assertTrue(database().lockInfo(lock.lock()).join().isEmpty());
+    }
+
+    @Test
+    void writer_adds_to_the_decimal_text_that_it_has_put() throws InterruptedException {
+        String steps = """
+                {"steps":[{"do":"put","table":"t","key":"n","text":"20270109"},{"do":"add","table":"t","key":"n","delta":1}]}""";
+
+        send(Client.WRITE, Rule.of("WRITE POST ~/transactions " + steps), "", new LockHandle(1, Receipt.NONE));
+
+        assertEquals("20270110", database().get("t", Key.of("n")).orElseThrow().text());
     }
 
     private static ApiResponse send(Client client, Rule rule, String table, LockHandle lock)
