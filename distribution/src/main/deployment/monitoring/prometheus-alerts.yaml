@@ -114,7 +114,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} rejects submissions to group {{ $labels.group }} with BUSY"
+          summary: "{{ $labels.instance }} has no room for more submissions to group {{ $labels.group }}"
       - alert: ConsortSlowCallbacks
         expr: increase(consort_callbacks_lags_total[15m]) > 0
         labels: {severity: warning}

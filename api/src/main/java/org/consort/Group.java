@@ -17,29 +17,34 @@ import org.osgi.annotation.versioning.ProviderType;
  * A named set of members that share one log. Every member delivers the same entries in the same order, and membership
  * changes (views) are entries of the same log. Members can also send each other {@linkplain Messenger direct messages}.
  *
- * <p>All methods may be called from any thread, and none blocks unless its documentation states otherwise. Futures of a
- * group and of its models complete on the group's callback thread, which also calls the listeners; a future that fails
- * may already be complete when the call returns. Never wait for such a future in a callback, or in a function that is
- * chained to another such future: the future would have to complete on the thread that is waiting. {@code join} and
- * {@code get} throw {@link IllegalStateException} on that thread. Chain on the future instead, or wait on another
- * thread.
+ * <p>All methods may be called from any thread. Futures of a group and of its models complete on the group's callback
+ * thread, which also calls the listeners; a future that fails may already be complete when the call returns. Never wait
+ * for such a future in a callback, or in a function that is chained to another such future: the future would have to
+ * complete on the thread that is waiting. {@code join} and {@code get} throw {@link IllegalStateException} on that
+ * thread. Chain on the future instead, or wait on another thread.
  *
  * <p>A future completes with the result, or exceptionally with a {@link ConsortException} that indicates whether the
- * request was executed. {@link Outcome#of} turns both into a value. Until the node has joined, requests fail with
- * {@link Outcome.Reason#NOT_A_MEMBER}: wait for {@link #joined} first.
+ * request was executed. {@link Outcome#of} turns both into a value.
+ *
+ * <p><b>Waiting for room.</b> A call that returns a future blocks while the group has no room for it, or while this
+ * node is joining or rejoining. So a loop of calls loses nothing and keeps its order, even if it ignores the futures.
+ * This applies to messages, direct messages, read points and the models, but not to {@link #admin}. The wait ends after
+ * {@code submission.wait.ms}, when the node leaves, or when the thread is interrupted, whose flag stays set. The future
+ * then fails with {@link Outcome.Reason#BUSY} or {@link Outcome.Reason#NOT_A_MEMBER}, and the node logs a warning.
+ * Callbacks never wait, and get that failure at once. For other threads that must not block, use {@link #nonBlocking}.
  */
 @ProviderType
 public interface Group extends Messenger {
 
     /** The state of a node in a group. */
     enum State {
-        /** The node is looking for members, or is receiving the group's state. Requests fail. */
+        /** The node is looking for members, or is receiving the group's state. Requests wait. */
         JOINING,
         /** The node is in the view, and its submissions are being ordered. */
         ACTIVE,
         /**
          * The node is in the view, but too few members can be reached to order anything, or a part of the stack is
-         * being replaced. Submissions are queued, and fail with {@code BUSY} when the queue is full.
+         * being replaced. Submissions are queued, and wait for room when the queue is full.
          */
         BLOCKED,
         /**
@@ -412,6 +417,15 @@ public interface Group extends Messenger {
     CompletableFuture<View> joined();
 
     /**
+     * Returns a view of this group whose calls never wait for room, for event loops and other threads that must not
+     * block. Where this group would wait, the future fails at once with {@link Outcome.Reason#BUSY} or
+     * {@link Outcome.Reason#NOT_A_MEMBER}, and nothing is logged, so check every future. The view's messengers and
+     * models behave in the same way. Everything else is shared with this group. Every call returns the same object, and
+     * so does a call on the view.
+     */
+    Group nonBlocking();
+
+    /**
      * Submits a message to the listeners of all members, including this node's.
      *
      * @param payload copied before the call returns; its position and limit are not changed
@@ -435,8 +449,11 @@ public interface Group extends Messenger {
      * message again after {@link OutcomeUnknownException}, even at another member. The group remembers at least the
      * last 131,072 ids.
      *
-     * @param payload copied before the call returns; its position and limit are not changed. Payloads are not compared:
-     *     messages with the same id count as the same message
+     * <p>A different message under a remembered id is not delivered, and fails with {@link Outcome.Reason#REFUSED}.
+     * Messages are compared by length and checksum. A message that was delivered while the group's
+     * {@linkplain VersionLevel version level} of the host was 0 counts as equal to any other.
+     *
+     * @param payload copied before the call returns; its position and limit are not changed
      * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}
      * @return see {@link #submit(ByteBuffer, Delivery)}
      * @throws IllegalArgumentException if the id is invalid
@@ -485,8 +502,8 @@ public interface Group extends Messenger {
      * supports it. Concurrent calls share the cost of a single read point.
      *
      * @return the receipt of the last entry delivered at this member. The future completes after the messages up to
-     *     that entry have been delivered. Fails with a {@link NotExecutedException}: {@link Outcome.Reason#BUSY} if too
-     *     many reads are waiting, {@link Outcome.Reason#BLOCKED} if the group did not answer within
+     *     that entry have been delivered. Fails with a {@link NotExecutedException}: {@link Outcome.Reason#BUSY} if
+     *     there was no room for the read, {@link Outcome.Reason#BLOCKED} if the group did not answer within
      *     {@code read.timeout.ms}, or {@link Outcome.Reason#NOT_A_MEMBER} if this node is not in the group, or leaves
      *     it before the answer. A read has no effect, so it is always safe to try again
      */
@@ -502,8 +519,8 @@ public interface Group extends Messenger {
      * Returns the API of the model of this type in this group, for example {@code org.consort.control.Control}. The
      * object is available as soon as {@link Node#join} returns, and every call returns the same object. It remains
      * valid when this node is excluded and rejoins. Anything that is registered with it before this node is in the
-     * group takes effect from the first entry of the log. While this node is not in the group's view, requests fail
-     * with {@link Outcome.Reason#NOT_A_MEMBER}.
+     * group takes effect from the first entry of the log. While this node is not in the group's view, requests
+     * {@linkplain Group wait} for it to join.
      *
      * @throws IllegalArgumentException if this node does not have this model; the message lists the group's models
      */

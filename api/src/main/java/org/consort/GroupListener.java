@@ -6,8 +6,8 @@ package org.consort;
  * effects of the earlier ones, but must not rely on thread-local variables that an earlier call has set.
  *
  * <p>A slow listener delays later callbacks, but never heartbeats or views. When too many callbacks are queued,
- * submissions fail with {@code BUSY} until the listener has caught up. If a listener makes no progress at all, its node
- * leaves the group. A listener must not wait for a future of the group or its models; see {@link Group}.
+ * submissions wait until the listener has caught up. If a listener makes no progress at all, its node leaves the group.
+ * A listener must not wait for a future of the group or its models; see {@link Group}.
  */
 public interface GroupListener {
 

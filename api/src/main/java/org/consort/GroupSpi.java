@@ -3,13 +3,15 @@ package org.consort;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Gives modules that build on a group access to the host's information about the group's members and secrets.
  * Applications do not need this interface. Get an instance with {@link Group#spi}. All methods may be called from any
- * thread, and none blocks.
+ * thread, and only {@link #waitForRoom} blocks.
  */
 @Provisional
 @ProviderType
@@ -57,4 +59,21 @@ public interface GroupSpi {
      * @return one HMAC-SHA256 in hexadecimal for each secret, in the order of the keyring; empty without secrets
      */
     List<String> sign(byte[] content);
+
+    /**
+     * Makes a call, and {@linkplain Group waits for room} as the group's own calls do. The host does this for the
+     * methods of a model's API; use this method for calls that it does not see. The thread must hold no lock. The
+     * {@linkplain Group#nonBlocking non-blocking view} makes the call once.
+     *
+     * @param call must not block. It is repeated while it returns a future that has already failed with a
+     *     {@link NotExecutedException} that has no cause, and the reason {@code BUSY} or {@code NOT_A_MEMBER}. Such a
+     *     refusal must have no effect. Callers whose refusals have the same detail are served in order, so the detail
+     *     should name the limit, and contain nothing that changes
+     */
+    <T> CompletableFuture<T> waitForRoom(Supplier<CompletableFuture<T>> call);
+
+    /**
+     * Logs and counts a call that was refused after it had returned, when its caller could no longer be slowed down.
+     */
+    void reportRefusal(NotExecutedException refusal);
 }

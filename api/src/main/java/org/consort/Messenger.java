@@ -26,14 +26,14 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <p><b>Flow control.</b> A member accepts further messages to a recipient as long as less than 8 MiB of its earlier
  * messages to that recipient are pending. Each message counts as 128 bytes more than its size. Beyond that limit, and
- * beyond 65,536 unanswered requests, calls fail with {@link Outcome.Reason#BUSY}: wait for an earlier future, and try
- * again. A reply is dropped if 128 MiB of that member's replies already wait for this node's callback thread. A message
+ * beyond 65,536 unanswered requests, calls {@linkplain Group wait for room}. The timeout of a request includes that
+ * wait. A reply is dropped if 128 MiB of that member's replies already wait for this node's callback thread. A message
  * or reply has at most {@code message.limit.bytes}, which is 64 MiB by default. The members' memory budget may lower
  * the last two limits.
  *
- * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. They copy the remaining bytes of a
- * payload before they return, and do not change its position. Receivers run and futures complete on the
- * {@linkplain Group callback thread}, unless the node has the setting {@code direct.inline}.
+ * <p><b>Threads.</b> All methods may be called from any thread. They copy the remaining bytes of a payload before they
+ * return, and do not change its position. Receivers run and futures complete on the {@linkplain Group callback thread},
+ * unless the node has the setting {@code direct.inline}.
  */
 @ProviderType
 public interface Messenger {
@@ -73,7 +73,7 @@ public interface Messenger {
      * Asks several members at the same time, as {@link Recipient#ask} does.
      *
      * @return the reply or the failure of each member, in the order of {@code members}, once all outcomes are known.
-     *     Fails only with {@link Outcome.Reason#NOT_A_MEMBER}, if this node is not in the group at the time of the call
+     *     Fails only with {@link Outcome.Reason#NOT_A_MEMBER}, if this node is not in the group
      */
     CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
             Collection<MemberId> members, ByteBuffer payload, Duration timeout);

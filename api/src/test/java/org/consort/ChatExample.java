@@ -20,7 +20,6 @@ final class ChatExample {
                 System.out.println(view.number() + ": " + view.members());
             }
         });
-        group.joined().join();
         group.submit(UTF_8.encode("hello")).join();
         System.in.read(); // Consort's threads keep no JVM alive
     }

@@ -28,11 +28,12 @@ import org.osgi.annotation.versioning.ProviderType;
  * {@link #DATA_LIMIT_BYTES}, and is copied before the call returns. A result is a new array, or a new buffer on the
  * heap. Other types, larger data and a root rank that no member has cause an {@link IllegalArgumentException}.
  *
- * <p><b>Threads.</b> All methods may be called from any thread, and none blocks. Up to 1,024 operations may be
- * outstanding, and exceeding this limit revokes the communicator. Operations run one at a time, in the order of the
- * calls. Futures complete on the {@linkplain Group callback thread}. They have no timeout. Cancelling a future, or
- * letting it {@linkplain CompletableFuture#orTimeout time out}, {@linkplain #revoke revokes} the communicator; the
- * operation may still succeed at the other members.
+ * <p><b>Threads.</b> All methods may be called from any thread. Up to 1,024 operations may be outstanding. A further
+ * call {@linkplain Group waits for room}, even if the communicator was joined through the non-blocking view. If it is
+ * refused, the communicator is revoked. Operations run one at a time, in the order of the calls. Futures complete on
+ * the {@linkplain Group callback thread}. They have no timeout. Cancelling a future, or letting it
+ * {@linkplain CompletableFuture#orTimeout time out}, {@linkplain #revoke revokes} the communicator; the operation may
+ * still succeed at the other members.
  */
 @ProviderType
 public interface Communicator extends AutoCloseable {

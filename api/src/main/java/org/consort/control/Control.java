@@ -20,8 +20,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * that is registered later. Handlers and rules stay registered when this node is declared dead and rejoins. They apply
  * from the first change that the new incarnation sees, after a {@link Handler#restore}.
  *
- * <p>While this node is not in the group's view, submissions fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER};
- * while the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Handlers stay registered
+ * <p>While this node is not in the group's view, and while the model's bundle is being updated, submissions
+ * {@linkplain org.consort.Group wait}, as they do if this node has too many undecided changes. Handlers stay registered
  * during an update too, and get a {@link Handler#restore} after it.
  */
 @ProviderType

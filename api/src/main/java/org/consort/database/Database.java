@@ -25,13 +25,12 @@ import org.osgi.annotation.versioning.ProviderType;
  * <em>Linearizable</em> reads ({@link #read}, {@link #linearizableSnapshot}) see everything that was acknowledged
  * anywhere before the call.
  *
- * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on
- * the group's callback thread, with the result or exceptionally with a {@link ConsortException}. A {@code Long} result
- * is the revision of the request itself. A {@link RejectedException} has a {@link DatabaseError}. Before this node has
- * joined, and while it is not in the group's view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER};
- * while the model's bundle is being updated, with {@link org.consort.Outcome.Reason#BUSY}. Names of tables have 1 to 64
- * characters of {@code [A-Za-z0-9._-]}. Invalid names, and keys and values that are too large, cause an
- * {@link IllegalArgumentException}.
+ * <p>Methods that return a future may {@linkplain org.consort.Group wait for room}, and copy their arguments before
+ * they return. The future completes on the group's callback thread, with the result or exceptionally with a
+ * {@link ConsortException}. A {@code Long} result is the revision of the request itself. A {@link RejectedException}
+ * has a {@link DatabaseError}. Before this node has joined, and while it is not in the group's view, requests wait. So
+ * they do while the model's bundle is being updated. Names of tables have 1 to 64 characters of {@code [A-Za-z0-9._-]}.
+ * Invalid names, and keys and values that are too large, cause an {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Database {

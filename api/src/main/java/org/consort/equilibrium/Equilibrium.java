@@ -30,10 +30,11 @@ import org.osgi.annotation.versioning.ProviderType;
  * all members of the view held it at one position of the log; the next proposal revokes it. A <em>frozen</em> value is
  * an entry of the log, and is final.
  *
- * <p>Methods that return a future do not block. The future completes on the group's callback thread, with the result or
- * exceptionally with a {@link ConsortException}. Other methods throw such an exception if the request is not possible,
- * for example before this node has joined, or while the model's bundle is being updated. Names have 1 to 64 characters
- * of {@code [A-Za-z0-9._-]}; for other names, methods throw {@link IllegalArgumentException}.
+ * <p>Methods that return a future may {@linkplain org.consort.Group wait for room}. The future completes on the group's
+ * callback thread, with the result or exceptionally with a {@link ConsortException}. Other methods throw such an
+ * exception if the request is not possible, for example before this node has joined, or while the model's bundle is
+ * being updated. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; for other names, methods throw
+ * {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Equilibrium {

@@ -18,8 +18,8 @@ public interface ClientScope {
      * registration before then cancels the request. The request is retried until it is answered, or this member leaves
      * or rejoins.
      *
-     * @param request sends the request through the group that it is given, which is the node's own group. It must be
-     *     idempotent, and must not block
+     * @param request sends the request through the group that it is given, which is the non-blocking view of the node's
+     *     own group. It must be idempotent, and must not block
      */
     Registration sendAtEnd(Function<Group, CompletableFuture<?>> request);
 }

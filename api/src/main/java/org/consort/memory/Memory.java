@@ -54,13 +54,12 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>In every mode, all members see writes in the same order. A read never sees a part of an entry, or an old value
  * after a newer one.
  *
- * <p>Methods that return a future do not block, and copy their arguments before they return. The future completes on
- * the group's callback thread, with the result or exceptionally with a {@link ConsortException}. A
- * {@link RejectedException} has a {@link MemoryError}. Before this node has joined, and while it is not in the group's
- * view, requests fail with {@link org.consort.Outcome.Reason#NOT_A_MEMBER}; while the model's bundle is being updated,
- * with {@link org.consort.Outcome.Reason#BUSY}, and reads of the replica throw {@link NotExecutedException}, as they do
- * before the node has joined. Names have 1 to 64 characters of {@code [A-Za-z0-9._-]}; other names cause an
- * {@link IllegalArgumentException}.
+ * <p>Methods that return a future may {@linkplain org.consort.Group wait for room}, and copy their arguments before
+ * they return. The future completes on the group's callback thread, with the result or exceptionally with a
+ * {@link ConsortException}. A {@link RejectedException} has a {@link MemoryError}. Before this node has joined, and
+ * while it is not in the group's view, requests wait. So they do while the model's bundle is being updated, and reads
+ * of the replica then throw {@link NotExecutedException}, as they do before the node has joined. Names have 1 to 64
+ * characters of {@code [A-Za-z0-9._-]}; other names cause an {@link IllegalArgumentException}.
  */
 @ProviderType
 public interface Memory {

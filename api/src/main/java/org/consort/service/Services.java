@@ -126,10 +126,10 @@ public interface Services {
      * Returns a proxy for callers. It implements the interface, and forwards calls to the service of this name,
      * whichever members replicate it.
      *
-     * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} do not block,
-     * and complete on the group's callback thread. All other methods block. Calls wait until this node has joined the
-     * group for the first time. A blocking call that was not executed for a
-     * {@linkplain org.consort.Outcome.Reason#isRetryable transient reason} is also retried until its timeout.
+     * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} only
+     * {@linkplain org.consort.Group wait for room}, and complete on the group's callback thread. All other methods
+     * block. Calls wait until this node has joined the group for the first time. A blocking call that was not executed
+     * for a {@linkplain org.consort.Outcome.Reason#isRetryable transient reason} is also retried until its timeout.
      *
      * <p>A method of an {@code active} service must not call a service, because every replica would make that call;
      * such a call is refused. A call that leads back to the calling service is refused, or times out after

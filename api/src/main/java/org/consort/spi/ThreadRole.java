@@ -30,6 +30,11 @@ public enum ThreadRole {
         }
     }
 
+    /** Returns true if the current thread has no role, so that it may wait for a group. */
+    public static boolean mayWait() {
+        return CURRENT.get() == null;
+    }
+
     /** Returns true if the current thread has this role. */
     public boolean isCurrent() {
         return CURRENT.get() == this;

@@ -38,7 +38,7 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
     }
 
     static <T> Codec<T> of(Group group, Class<T> type) {
-        return of(type, WITH_FALLBACK.getOrDefault(group, VALUES));
+        return of(type, WITH_FALLBACK.getOrDefault(group.nonBlocking(), VALUES));
     }
 
     static <T> Codec<List<T>> listOf(Class<T> element) {
@@ -71,8 +71,9 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
 
     static Registration registerFallback(Group group, ValueEncoding fallback) {
         PlainEncoding encoding = PlainEncoding.evolving(Optional.of(fallback));
-        WITH_FALLBACK.put(requireNonNull(group, "group"), encoding);
-        return () -> WITH_FALLBACK.remove(group, encoding);
+        Group key = requireNonNull(group, "group").nonBlocking();
+        WITH_FALLBACK.put(key, encoding);
+        return () -> WITH_FALLBACK.remove(key, encoding);
     }
 
     @Override

@@ -60,7 +60,7 @@ public final class DistributedLock implements Lock {
 
     DistributedLock(Group group, String name, boolean isExclusive) {
         this.table = Table.of(group, "objects.locks");
-        this.id = new Id(group, Table.key(name), isExclusive);
+        this.id = new Id(group.nonBlocking(), Table.key(name), isExclusive);
     }
 
     /**

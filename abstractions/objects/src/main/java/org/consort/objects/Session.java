@@ -59,10 +59,12 @@ final class Session {
 
     /**
      * Returns the group's session, and creates it if necessary. A group must have only one session at a time, because
-     * the session orders this node's writes and waiting threads.
+     * the session orders this node's writes and waiting threads. It uses the group's non-blocking view, because its
+     * requests have their own deadlines and retries, and its timer must not block.
      */
-    static Session of(Group group) {
-        WeakReference<Session> known = SESSIONS.get(requireNonNull(group, "group"));
+    static Session of(Group opened) {
+        Group group = requireNonNull(opened, "group").nonBlocking();
+        WeakReference<Session> known = SESSIONS.get(group);
         Session session = known == null ? null : known.get();
         if (session != null) {
             return session;

@@ -3,10 +3,12 @@ package org.consort.objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.concurrent.BlockingQueue;
@@ -17,6 +19,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.consort.Group;
 import org.consort.GroupAdmin;
+import org.consort.GroupSettings;
+import org.consort.Node;
+import org.consort.NodeSettings;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.Registration;
@@ -28,6 +33,7 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.host.ConsortNode;
+import org.consort.internal.ClientScope;
 import org.consort.junit.ConsortExtension;
 import org.consort.node.GroupClient;
 import org.consort.spi.Settings;
@@ -76,6 +82,26 @@ class GroupClientTest {
         assertEquals("stops", events.poll());
         Caller.awaitAt(group, () -> LeaderElection.of(group, "e").leader().isEmpty());
         Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void non_blocking_view_belongs_to_the_client_and_does_not_wait_for_a_join() {
+        try (Node node = Node.start(NodeSettings.named("lone").with("tcp", "port", "0"))) {
+            Group group = node.join(
+                    GroupSettings.named("g").with("bootstrap", "never").seeds("127.0.0.1:1"));
+            GroupClient client = new GroupClient(group, "bundle shop");
+            Group view = client.group().nonBlocking();
+
+            assertSame(view, view.nonBlocking());
+            assertInstanceOf(ClientScope.class, view);
+            assertTrue(view.readPoint().isCompletedExceptionally());
+            assertTrue(view.to(view.self()).send(ByteBuffer.allocate(0)).isCompletedExceptionally());
+            assertTrue(view.get(Database.class).create("t").isCompletedExceptionally());
+            assertTrue(view.spi().waitForRoom(view::readPoint).isCompletedExceptionally());
+            assertEquals(0, group.statistics().number("calls.waited"));
+            client.close().join();
+            assertEquals(Group.State.LEFT, view.state());
+        }
     }
 
     @Test

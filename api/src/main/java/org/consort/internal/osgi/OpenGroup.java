@@ -9,5 +9,8 @@ import org.consort.Group;
  *
  * <p>The events of this service are delivered on the thread that applies the configuration. A service listener must
  * therefore neither block nor run application code.
+ *
+ * @param group the {@linkplain Group#nonBlocking non-blocking view}, so that servers refuse requests instead of holding
+ *     a thread for each
  */
 public record OpenGroup(Group group) {}

@@ -22,7 +22,8 @@ public interface MemoryBackend {
 
     /**
      * Submits the writes of a session, and the atomic operation after them if there is one, as one log entry. If the
-     * entry is submitted, the writes are {@linkplain ReleasedWrites#settle settled} once, before the future completes.
+     * entry is submitted, the writes are {@linkplain ReleasedWrites#settle settled} before the future completes. Writes
+     * that were returned may be published again.
      *
      * @return the bits of the number before the atomic operation, or 0 if there is no such operation
      */

@@ -13,8 +13,12 @@ import org.consort.VersionLevel;
  * possible.
  *
  * <p>Users' registrations stay in effect: each new machine applies them from the first entry that this node has not
- * reported yet. While the node has no machine in the group, requests do not wait, and submissions fail with
+ * reported yet. While the node has no machine in the group, submissions fail with
  * {@link org.consort.Outcome.Reason#NOT_A_MEMBER}.
+ *
+ * <p>A model never waits for room. If a method of an API that is an interface returns a future that has already failed
+ * with {@code BUSY} or {@code NOT_A_MEMBER}, the host makes the caller wait, and calls the method again with the same
+ * arguments; see {@link org.consort.GroupSpi#waitForRoom}.
  *
  * <p>The model's bundle may be updated while the group runs. The machine of the new version then restores the state
  * that the old one has saved, and receives none of the old machine's objects. If the type of the API is an interface,

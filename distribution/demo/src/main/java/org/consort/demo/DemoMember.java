@@ -64,7 +64,7 @@ public final class DemoMember implements GroupListener {
         this.context = context;
         this.group = group;
         this.text = new TextState(gaps);
-        this.control = group.get(Control.class);
+        this.control = group.nonBlocking().get(Control.class);
         this.link = dial(Path.of(String.valueOf(settings.get("socket"))));
         link.send("hello " + settings.get("member"));
         this.handling = control.register(TYPE, text);

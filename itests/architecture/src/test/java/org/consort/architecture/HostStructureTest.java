@@ -44,6 +44,7 @@ class HostStructureTest {
                     ".kernel.ordering",
                     ".kernel.models",
                     ".kernel.membership",
+                    ".calls",
                     ".direct",
                     ".retained",
                     ".durable.storage",

@@ -169,7 +169,7 @@ class FailedRequestsTest {
         ByteBuffer payload = ByteBuffer.allocate(1 << 16);
         CompletableFuture<?> last;
         do {
-            last = group.submit(payload);
+            last = group.nonBlocking().submit(payload);
         } while (!last.isCompletedExceptionally() && !resumed.isDone());
         resumed.complete(true);
 
@@ -182,8 +182,8 @@ class FailedRequestsTest {
     }
 
     @Test
-    void requests_before_the_first_join_fail_with_a_hint_to_wait_for_joined() {
-        Group group = neverJoined();
+    void non_blocking_requests_before_the_first_join_fail_with_a_hint_to_wait_for_joined() {
+        Group group = neverJoined().nonBlocking();
         Database database = group.get(Database.class);
         Control control = group.get(Control.class);
         control.register("note", (InlineHandler) execution -> Handler.EMPTY);

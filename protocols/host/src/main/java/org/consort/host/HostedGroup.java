@@ -15,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.DirectMessage;
@@ -47,6 +48,11 @@ import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.security.SecuritySettings;
 import org.consort.host.base.wire.Entries;
+import org.consort.host.calls.NonBlockingGroup;
+import org.consort.host.calls.RefusalLog;
+import org.consort.host.calls.RefusalPolicy;
+import org.consort.host.calls.WaitForRoom;
+import org.consort.host.calls.WaitingApis;
 import org.consort.host.change.update.BundleUpdates;
 import org.consort.host.direct.DirectMessages;
 import org.consort.host.direct.GroupMessenger;
@@ -78,7 +84,8 @@ import org.slf4j.Logger;
  * ends. It owns everything that outlives an incarnation, such as the model APIs and the retained state. Applications
  * may call it from any thread; the member calls it from the group's thread.
  */
-final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owner, GroupMessenger.Owner {
+final class HostedGroup
+        implements Group, GroupAdmin, GroupSpi, LocalMember.Owner, GroupMessenger.Owner, NonBlockingGroup.Calls {
 
     private static final Logger LOG = PlainTextLogger.of(HostedGroup.class);
 
@@ -118,7 +125,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     private final Map<String, Consumer<DirectMessage>> receivers = new ConcurrentHashMap<>();
     private final Map<Condition.Kind, Condition> containerConditions = new ConcurrentHashMap<>();
-    private final Messenger defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT);
+    private final RefusalLog refusalLog;
+    private final RefusalPolicy refusals;
+    private final WaitingApis waitingApis;
+    private final Messenger defaultSubject;
+    private final Group nonBlocking = new NonBlockingGroup(this, this);
     private volatile @Nullable LocalMember local;
 
     private final StackRequests stackRequests =
@@ -160,6 +171,12 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
                 groupContext.environment(),
                 Duration.ofNanos(groupContext.settings().timing().leaveGraceNanos()));
         this.seeds = groupContext.requestedSettings().seeds();
+        this.refusalLog = new RefusalLog(name(), groupContext.counters(), groupContext.environment()::nanoTime);
+        this.refusals = groupContext.environment().mayBlockCallers()
+                ? new WaitForRoom(groupContext.settings().timing().submissionWaitNanos(), this::isLeaving, refusalLog)
+                : RefusalPolicy.NON_BLOCKING;
+        this.waitingApis = new WaitingApis(refusals, api -> models().apis().containsValue(api));
+        this.defaultSubject = new GroupMessenger(this, DEFAULT_SUBJECT, refusals);
         try {
             this.models = GroupModels.of(
                     factories,
@@ -442,6 +459,10 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
         return groupContext.executors().callbacks();
     }
 
+    private boolean isLeaving() {
+        return request() != Request.NONE || status.state() == State.LEFT;
+    }
+
     /** Returns true if the caller is running in a callback of this group. */
     boolean isInCallback() {
         return callbacks().isCurrentThread();
@@ -490,6 +511,24 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
     @Override
     public GroupSpi spi() {
         return this;
+    }
+
+    @Override
+    public Group nonBlocking() {
+        return nonBlocking;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> waitForRoom(Supplier<CompletableFuture<T>> call) {
+        CompletableFuture<T> future = call.get();
+        return future.isCompletedExceptionally()
+                ? refusals.handle(future, RefusalPolicy.NO_TIMEOUT, unlimited -> call.get())
+                : future;
+    }
+
+    @Override
+    public void reportRefusal(NotExecutedException refusal) {
+        refusalLog.refused(refusal);
     }
 
     @Override
@@ -571,10 +610,27 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     @Override
     public CompletableFuture<Receipt> submit(ByteBuffer payload, String id) {
-        return submit(Entries.ONCE_TARGET, Entries.once(Message.checkId(id), payload), Delivery.ATOMIC);
+        CompletableFuture<Receipt> future =
+                submit(Entries.ONCE_TARGET, Entries.once(Message.checkId(id), payload), Delivery.ATOMIC);
+        // A reused ID is a mistake that a caller who ignores the future would never notice.
+        future.handle((receipt, thrown) -> {
+            if (thrown instanceof NotExecutedException refusal && refusal.reason() == Outcome.Reason.REFUSED) {
+                reportRefusal(refusal);
+            }
+            return null;
+        });
+        return future;
     }
 
     private CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
+        CompletableFuture<Receipt> future = trySubmit(target, payload, level);
+        return future.isCompletedExceptionally()
+                ? refusals.handle(future, RefusalPolicy.NO_TIMEOUT, unlimited -> trySubmit(target, payload, level))
+                : future;
+    }
+
+    @Override
+    public CompletableFuture<Receipt> trySubmit(int target, ByteBuffer payload, Delivery level) {
         LocalMember to = local;
         return to == null || !status.hasJoined()
                 ? ValueFuture.failed(notAMember())
@@ -583,6 +639,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     @Override
     public CompletableFuture<Receipt> readPoint() {
+        return waitForRoom(this::tryReadPoint);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> tryReadPoint() {
         LocalMember of = local;
         return of == null || !status.hasJoined() ? ValueFuture.failed(notAMember()) : ValueFuture.of(of.readPoint());
     }
@@ -609,7 +670,12 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     @Override
     public Messenger subject(String name) {
-        return name.equals(DEFAULT_SUBJECT) ? defaultSubject : new GroupMessenger(this, name);
+        return name.equals(DEFAULT_SUBJECT) ? defaultSubject : new GroupMessenger(this, name, refusals);
+    }
+
+    @Override
+    public Messenger nonBlockingSubject(String name) {
+        return new GroupMessenger(this, name, RefusalPolicy.NON_BLOCKING);
     }
 
     @Override
@@ -649,6 +715,11 @@ final class HostedGroup implements Group, GroupAdmin, GroupSpi, LocalMember.Owne
 
     @Override
     public <T> T get(Class<T> type) {
+        return type.cast(waitingApis.of(nonBlockingModel(type)));
+    }
+
+    @Override
+    public <T> T nonBlockingModel(Class<T> type) {
         return type.cast(models.api(type).orElseThrow(() -> {
             List<String> carried =
                     models.apis().keySet().stream().map(Class::getName).toList();

@@ -8,6 +8,7 @@ import org.consort.DirectMessage;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.Messenger;
 import org.consort.Outcome;
 import org.consort.View;
 
@@ -38,11 +39,12 @@ public final class RejoinPermit {
      * caller should try again in the next view.
      */
     public static CompletableFuture<Boolean> request(Group group) {
+        Messenger messenger = group.nonBlocking().subject(SUBJECT);
         CompletableFuture<Boolean> granted = CompletableFuture.completedFuture(true);
         // The members are asked one by one in the order of the view, so that two concurrent requests can't deadlock.
         for (Member member : group.view().members()) {
             granted = granted.thenCompose(soFar -> soFar
-                    ? Outcome.of(group.subject(SUBJECT).to(member).ask(ByteBuffer.allocate(0), TIMEOUT))
+                    ? Outcome.of(messenger.to(member).ask(ByteBuffer.allocate(0), TIMEOUT))
                             .thenApply(Outcome::isDone)
                     : CompletableFuture.completedFuture(false));
         }

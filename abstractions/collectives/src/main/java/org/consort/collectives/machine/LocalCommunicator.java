@@ -195,7 +195,8 @@ final class LocalCommunicator implements Communicator {
         }
         boolean isIgnored =
                 (operation.kind() == Kind.BROADCAST || operation.kind() == Kind.SCATTER) && rank != operation.root();
-        boolean isTooMany = outstanding.get() >= CALL_LIMIT;
+        boolean isTooMany = outstanding.get() >= CALL_LIMIT
+                && node.waitForRoom(this::checkRoom).isCompletedExceptionally();
         if (isTooMany) {
             // Revoke the whole communicator. If only this call failed, this member's next call would be matched with
             // the other members' calls of the failed operation.
@@ -213,6 +214,14 @@ final class LocalCommunicator implements Communicator {
             }
         });
         return call.future;
+    }
+
+    private CompletableFuture<Boolean> checkRoom() {
+        return outstanding.get() < CALL_LIMIT
+                ? CompletableFuture.completedFuture(true)
+                : ValueFuture.failed(new Outcome.NotExecuted<>(
+                        Outcome.Reason.BUSY,
+                        "communicator " + id() + " has " + CALL_LIMIT + " outstanding operations"));
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consort.ConsortException;
 import org.consort.Delivery;
 import org.consort.MemberId;
@@ -65,6 +66,10 @@ final class Participants implements CommunicatorState.Events {
 
     <T> CompletableFuture<T> future() {
         return context.future();
+    }
+
+    <T> CompletableFuture<T> waitForRoom(Supplier<CompletableFuture<T>> call) {
+        return context.group().spi().waitForRoom(call);
     }
 
     void execute(Runnable task) {
@@ -171,7 +176,7 @@ final class Participants implements CommunicatorState.Events {
     }
 
     Messenger messenger() {
-        return context.group().subject(SUBJECT);
+        return context.group().nonBlocking().subject(SUBJECT);
     }
 
     /**

@@ -27,6 +27,7 @@ import org.consort.collectives.Communicator;
 import org.consort.collectives.FailureMode;
 import org.consort.collectives.Reduction;
 import org.consort.junit.ConsortExtension;
+import org.consort.spi.ThreadRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -188,14 +189,36 @@ class CommunicatorTest {
     }
 
     @Test
-    void too_many_outstanding_operations_revoke_the_communicator_instead_of_skipping_one() {
+    void caller_with_too_many_outstanding_operations_waits_for_the_other_members() {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        CompletableFuture<List<CompletableFuture<Void>>> ahead = CompletableFuture.supplyAsync(() ->
+                IntStream.range(0, 1100).mapToObj(i -> members.get(0).barrier()).toList());
+        while (waitedCalls() == 0 && !ahead.isDone()) {
+            Thread.yield();
+        }
+
+        IntStream.range(0, 1100).forEach(i -> members.get(1).barrier());
+
+        ahead.join().forEach(CompletableFuture::join);
+    }
+
+    private long waitedCalls() {
+        return consort.groups().stream()
+                .mapToLong(group -> group.statistics().number("calls.waited"))
+                .sum();
+    }
+
+    @Test
+    void too_many_outstanding_operations_in_a_callback_revoke_the_communicator_instead_of_skipping_one() {
         List<Communicator> members = start(2, FailureMode.ABORT);
         IntStream.range(0, 1024)
                 .forEach(i -> assertFalse(members.get(0).barrier().isDone()));
+        List<CompletableFuture<Void>> refused = new ArrayList<>();
+        ThreadRole.CALLBACK.run(() -> refused.add(members.get(0).barrier()));
         assertSameRejection(
                 CollectiveError.REVOKED,
                 "outstanding",
-                List.of(Outcome.of(members.get(0).barrier()).join()));
+                List.of(Outcome.of(refused.get(0)).join()));
     }
 
     @Test

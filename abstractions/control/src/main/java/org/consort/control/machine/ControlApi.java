@@ -24,6 +24,7 @@ import org.consort.control.Handler;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
 import org.consort.control.Result;
+import org.consort.models.CallWindows;
 import org.consort.models.Responses;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.ValueFuture;
@@ -38,11 +39,18 @@ final class ControlApi implements Control {
     private static final History NOTHING_YET =
             new History(new HistoryHead(0, "0".repeat(2 * HashChain.HASH_BYTES)), List.of());
 
+    private static final CallWindows.Size VOTED = new CallWindows.Size(Limits.PENDING, Limits.PENDING_BYTES / 2);
+
+    /** Leaves room in the backlog of changes for the round trips that a checkpoint takes. */
+    private static final CallWindows.Size INLINE = new CallWindows.Size(8192, 4 << 20);
+
     private final Group group;
+    private final CallWindows windows;
     private final LocalRegistry registry;
 
     ControlApi(Group group, LocalRegistry registry) {
         this.group = group;
+        this.windows = new CallWindows(group);
         this.registry = registry;
     }
 
@@ -64,7 +72,12 @@ final class ControlApi implements Control {
 
     @Override
     public CompletableFuture<Decision> submit(Change change) {
-        return ValueFuture.of(decide(change));
+        boolean isVoted = registry.handler(change.type()).orElse(null) instanceof ChangeHandler;
+        return windows.admit(
+                isVoted ? "voted changes" : "inline changes",
+                (isVoted ? VOTED : INLINE).perMember(group),
+                change.argument().remaining(),
+                () -> ValueFuture.of(decide(change)));
     }
 
     private CompletableFuture<Outcome<Decision>> decide(Change change) {
@@ -106,11 +119,12 @@ final class ControlApi implements Control {
         // compares the history heads at its own log position.
         String own = ControlStateMachine.HEADS + "/" + at.get().self() + "/"
                 + registry.callers().nextToken();
-        return ValueFuture.of(propose(
-                at.get(),
-                Change.of(ControlStateMachine.HEADS, ""),
-                true,
-                new ChangeScope(ControlStateMachine.HEADS, Set.of(own))));
+        ChangeScope scope = new ChangeScope(ControlStateMachine.HEADS, Set.of(own));
+        return windows.admit(
+                "voted changes",
+                VOTED.perMember(group),
+                0,
+                () -> ValueFuture.of(propose(at.get(), Change.of(ControlStateMachine.HEADS, ""), true, scope)));
     }
 
     @Override

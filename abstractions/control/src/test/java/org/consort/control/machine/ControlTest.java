@@ -22,6 +22,7 @@ import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 import org.consort.control.Result;
 import org.consort.control.Target;
+import org.consort.spi.ThreadRole;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -187,23 +188,28 @@ class ControlTest {
     @Test
     void change_rejected_after_a_timeline_change_has_an_unknown_outcome() {
         log.unchecked = true;
-        for (int i = 0; i < Limits.PENDING; i++) {
-            submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a")));
-        }
-        CompletableFuture<Outcome<Decision>> onItsWay = submit(Change.of(Recorder.LOOSE, "one too many"));
+        CompletableFuture<Outcome<Decision>> onItsWay = submitOneTooMany().get(Limits.PENDING);
         log.changeTimeline();
         log.settle();
 
         assertInstanceOf(Outcome.Unknown.class, onItsWay.join());
     }
 
+    /** Submits from a callback, because other callers are refused before the group's limit is reached. */
+    private List<CompletableFuture<Outcome<Decision>>> submitOneTooMany() {
+        List<CompletableFuture<Outcome<Decision>>> all = new ArrayList<>();
+        ThreadRole.CALLBACK.run(() -> {
+            for (int i = 0; i <= Limits.PENDING; i++) {
+                all.add(submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a"))));
+            }
+        });
+        return all;
+    }
+
     @Test
     void changes_beyond_the_limit_of_pending_changes_are_rejected_as_busy() {
         log.unchecked = true;
-        List<CompletableFuture<Outcome<Decision>>> all = new ArrayList<>();
-        for (int i = 0; i <= Limits.PENDING; i++) {
-            all.add(submit(Change.of(Recorder.LOOSE, "x" + i).at(Target.members("a"))));
-        }
+        List<CompletableFuture<Outcome<Decision>>> all = submitOneTooMany();
         log.settle();
 
         Outcome<Decision> last = all.get(Limits.PENDING).join();

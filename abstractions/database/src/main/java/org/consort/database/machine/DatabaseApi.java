@@ -113,11 +113,19 @@ final class DatabaseApi implements ExtendedDatabase {
     }
 
     /**
+     * Submits the commit of an interactive transaction. Its caller has returned, so the worker thread that ran the body
+     * waits for room instead.
+     */
+    CompletableFuture<Outcome<CommitResult>> commit(int kind, Transaction transaction) {
+        return Outcome.of(group.spi().waitForRoom(() -> ValueFuture.of(submit(kind, transaction))));
+    }
+
+    /**
      * Submits a transaction.
      *
      * @param kind the kind of log entry, one of the constants in {@code RequestCodec}
      */
-    CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
+    private CompletableFuture<Outcome<CommitResult>> submit(int kind, Transaction transaction) {
         return writeRows(RequestCodec.transaction(kind, transaction, clockMillis()), ResponseCodec::committed);
     }
 

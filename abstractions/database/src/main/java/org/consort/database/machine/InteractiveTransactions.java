@@ -15,6 +15,7 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
+import org.consort.spi.Blocking;
 
 /**
  * Runs transactions whose bodies read before they decide what to write. All writes of a transaction become one log
@@ -67,6 +68,10 @@ final class InteractiveTransactions {
         }
         CompletableFuture<Outcome<T>> end = at.get().context().future();
         work.accept(end);
+        if (end.isDone() && Blocking.join(end) instanceof Outcome.NotExecuted) {
+            // Return a refusal at once, so that the caller can wait for room.
+            return end;
+        }
         CompletableFuture<Outcome<T>> result =
                 end.whenCompleteAsync((reply, never) -> {}, at.get().context()::complete);
         result.whenComplete((reply, gaveUp) -> {
@@ -312,6 +317,6 @@ final class InteractiveTransactions {
             then.accept(new Outcome.Rejected<>(DatabaseError.LIMIT, String.valueOf(e.getMessage()), Optional.of(e)));
             return;
         }
-        api.submit(kind, transaction).thenAccept(then);
+        api.commit(kind, transaction).thenAccept(then);
     }
 }

@@ -58,6 +58,7 @@ final class AgreementState {
     private final FreezeCallers freezeCallers = new FreezeCallers();
     private final Runnable turns = this::turn;
     private final Runnable answers = this::answer;
+    private final Runnable freezeRequests = this::requestFreeze;
     private volatile Optional<AgreementStatus<?>> status = Optional.empty();
     private Optional<ValueDigest> reported = Optional.empty();
     private boolean mustRetract;
@@ -154,8 +155,13 @@ final class AgreementState {
             reported = Optional.empty();
         }
         gossip.order(RequestCodec.freeze(log.id(), reported), outcome -> {
-            freezeCallers.submitted(ResponseCodec.index(outcome));
-            requestFreeze();
+            if (outcome instanceof Outcome.NotExecuted<?> refusal && refusal.reason() == Outcome.Reason.BUSY) {
+                freezeCallers.postpone();
+                gossip.call(freezeRequests, 1);
+            } else {
+                freezeCallers.submitted(ResponseCodec.index(outcome));
+                requestFreeze();
+            }
         });
     }
 

@@ -27,6 +27,7 @@ import org.consort.equilibrium.FrozenValue;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.equilibrium.SettledListener;
+import org.consort.models.CallWindows;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
 import org.consort.spi.ValueFuture;
@@ -40,11 +41,15 @@ final class EquilibriumApi implements Equilibrium {
 
     private static final EquilibriumState NOTHING_YET = new EquilibriumState();
 
+    private static final CallWindows.Size FREEZES = new CallWindows.Size(FreezeCallers.MAX_QUEUED, 0);
+
     private final Group group;
+    private final CallWindows windows;
     private final LocalRegistry registry;
 
     EquilibriumApi(Group group, LocalRegistry registry) {
         this.group = group;
+        this.windows = new CallWindows(group);
         this.registry = registry;
     }
 
@@ -161,9 +166,13 @@ final class EquilibriumApi implements Equilibrium {
     }
 
     @Override
-    @SuppressWarnings("unchecked")
     public <T> CompletableFuture<T> freeze(String name, AgreementKind<T> kind) {
         Names.check("name", name);
+        return windows.admit("calls to freeze '" + name + "'", FREEZES, 0, () -> requestFreeze(name, kind));
+    }
+
+    @SuppressWarnings("unchecked")
+    private <T> CompletableFuture<T> requestFreeze(String name, AgreementKind<T> kind) {
         Optional<EquilibriumStateMachine> at = registry.serving();
         CompletableFuture<Outcome<HeldValue>> frozen =
                 at.isEmpty() ? notYet() : at.get().requestFreeze(name, kind);

@@ -67,6 +67,13 @@ final class FreezeCallers {
         }
     }
 
+    /** Returns the batch to the head of the queue, because there was no room for its entry. */
+    void postpone() {
+        isSubmitting = false;
+        queued.addAll(0, batch);
+        batch.clear();
+    }
+
     /**
      * Records that a freeze has ended at this log index, and replies to the current batch if its entry is not after
      * that index.

@@ -21,6 +21,7 @@ import org.consort.equilibrium.Average;
 import org.consort.equilibrium.CustomKind;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.Midpoint;
+import org.consort.spi.ThreadRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -208,12 +209,28 @@ class FreezeTest {
     }
 
     @Test
+    void freeze_waits_while_there_is_no_room_for_its_entry() {
+        Agreement<Double> load = open(AVERAGE);
+        load.propose(1.0);
+        cluster.settle();
+        cluster.nodes.get(0).rejects = true;
+        var freeze = load.freeze();
+        cluster.pass(3 * Cluster.GAP);
+        cluster.nodes.get(0).rejects = false;
+
+        assertEquals(1.0, cluster.settled(freeze));
+    }
+
+    @Test
     void freeze_queue_is_bounded_and_dropping_the_agreement_rejects_all_queued_freezes() {
         var freezes = new ArrayList<>(List.of(stalledFreeze()));
-        for (int i = 0; i < FreezeCallers.MAX_QUEUED; i++) {
-            freezes.add(Outcome.of(at(0, AVERAGE).freeze()));
-        }
-        var tooMany = Outcome.of(at(0, AVERAGE).freeze());
+        // Only callbacks get as far as the queue's limit. Other callers are refused earlier, so that they can wait.
+        ThreadRole.CALLBACK.run(() -> {
+            for (int i = 0; i <= FreezeCallers.MAX_QUEUED; i++) {
+                freezes.add(Outcome.of(at(0, AVERAGE).freeze()));
+            }
+        });
+        var tooMany = freezes.remove(freezes.size() - 1);
         cluster.settled(cluster.at(1).drop("a"));
 
         assertInstanceOf(Outcome.NotExecuted.class, cluster.settled(tooMany));

@@ -200,6 +200,8 @@ final class MemoryApi implements Memory, MemoryBackend {
         if (at.isEmpty()) {
             return ValueFuture.of(notYet());
         }
+        // A caller that waits for room publishes the writes again after a refusal has returned them.
+        publication.settle(ReleasedWrites.Fate.OPEN);
         long token = registry.publications().add(publication);
         return ValueFuture.of(at.get()
                 .context()

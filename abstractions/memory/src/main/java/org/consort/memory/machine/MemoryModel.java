@@ -3,6 +3,7 @@ package org.consort.memory.machine;
 import java.util.Map;
 import java.util.concurrent.ConcurrentMap;
 import org.consort.Group;
+import org.consort.spi.CallbackFuture;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
@@ -38,7 +39,14 @@ final class MemoryModel implements Model {
     @Override
     public Map<String, Object> detach() {
         Map<String, Object> results = Map.of(
-                "regions", Map.copyOf(api.regions()), "statistics", api.statistics(), "position", api.position());
+                "regions",
+                Map.copyOf(api.regions()),
+                "statistics",
+                api.statistics(),
+                "position",
+                api.position(),
+                "future",
+                new CallbackFuture<>());
         // Close the regions, so that sessions stop reading them, ask the API again, and find the next version of the
         // bundle.
         registry.serving().ifPresent(machine -> machine.state().regions().close());

@@ -95,7 +95,7 @@ final class ReadOnlyCalls {
     }
 
     private Messenger messenger() {
-        return machine.context().group().subject(SUBJECT);
+        return machine.context().group().nonBlocking().subject(SUBJECT);
     }
 
     void stop() {

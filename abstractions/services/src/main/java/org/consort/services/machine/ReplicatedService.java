@@ -61,6 +61,7 @@ final class ReplicatedService implements ReplicationContext {
     // These fields are published for other threads to read.
     private volatile ServiceInfo publishedInfo;
     private volatile Optional<Replica> publishedReader = Optional.empty();
+    private volatile boolean isBacklogged;
 
     /**
      * Creates the service.
@@ -206,6 +207,24 @@ final class ReplicatedService implements ReplicationContext {
                     + (releases.isHandingOver() ? "another release takes over" : "a node stops"));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns true if callers should wait, because further calls would be refused as busy, now or soon. May be called
+     * on any thread.
+     */
+    boolean isBacklogged() {
+        return isBacklogged;
+    }
+
+    /** Brings {@link #isBacklogged} up to date, and returns it. */
+    boolean checkBacklog() {
+        isBacklogged = serving.isEmpty()
+                ? whyNotServing().reason() == Outcome.Reason.BUSY
+                : isPaused()
+                        || votes.isHalfFull()
+                        || checkpoints.failures().reason().isEmpty() && state.isCheckpointLate();
+        return isBacklogged;
     }
 
     /** Whether calls are refused so that the next checkpoint includes all calls. */

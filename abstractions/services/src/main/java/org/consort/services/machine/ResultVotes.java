@@ -50,6 +50,10 @@ final class ResultVotes {
         return open.size() >= Limits.UNCONFIRMED_CALLS || openBytes >= Limits.UNCONFIRMED_BYTES;
     }
 
+    boolean isHalfFull() {
+        return open.size() >= Limits.UNCONFIRMED_CALLS / 2 || openBytes >= Limits.UNCONFIRMED_BYTES / 2;
+    }
+
     void open(ServiceOperation call) {
         open.put(call.index(), new Poll(call, new TreeMap<>()));
         openBytes += call.size();

@@ -220,6 +220,11 @@ final class ServiceState {
                 > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES;
     }
 
+    /** Returns true if the checkpoint is overdue, or may be once the calls that are on their way have arrived. */
+    boolean isCheckpointLate() {
+        return isCheckpointOverdue() || operationBytes > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES / 2;
+    }
+
     /**
      * Returns the memory that a call is expected to take, either as a stored operation or as growth of the object,
      * whichever is more.

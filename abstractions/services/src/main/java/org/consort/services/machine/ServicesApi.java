@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.NotExecutedException;
@@ -20,12 +21,14 @@ import org.consort.OutcomeUnknownException;
 import org.consort.PlainText;
 import org.consort.Registration;
 import org.consort.Statistics;
+import org.consort.models.CallWindows;
 import org.consort.models.Names;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.consort.spi.Blocking;
 import org.consort.spi.CallbackFuture;
+import org.consort.spi.ThreadRole;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ServiceCall;
@@ -42,7 +45,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServicesApi implements Services, ServiceInvoker {
 
+    /** The unfinished calls of a service, at all members together, that every replication algorithm has room for. */
+    private static final CallWindows.Size CALLS = new CallWindows.Size(1024, Limits.UNCONFIRMED_BYTES / 4);
+
+    /** The calls that wait for a join or an object. They are submitted at once, so they must fit into any queue. */
+    private static final CallWindows.Size DEFERRED_CALLS = new CallWindows.Size(256, 256 << 10);
+
     private final Group group;
+    private final CallWindows windows;
     private final LocalRegistry registry;
 
     /** The asynchronous calls that wait for this node to join the group. */
@@ -52,6 +62,7 @@ final class ServicesApi implements Services, ServiceInvoker {
 
     ServicesApi(Group group, LocalRegistry registry) {
         this.group = group;
+        this.windows = new CallWindows(group);
         this.registry = registry;
     }
 
@@ -220,15 +231,35 @@ final class ServicesApi implements Services, ServiceInvoker {
             return CallbackFuture.failed(
                     new NotExecutedException(Outcome.Reason.TOO_LARGE, "the arguments have more than 1 MiB"));
         }
-        registry.counters().calls.increment();
-        PendingCall caller = new PendingCall(service, id, at.get().context().future(), false);
-        at.get()
-                .router()
-                .submit(
-                        caller,
-                        at.get().encoding(service).orElse(registry.plain().name()),
-                        request);
-        return caller.result().thenApply(ResultCodec::readJson);
+        String encoding = at.get().encoding(service).orElse(registry.plain().name());
+        return admit(service, request, false, () -> {
+                    registry.counters().calls.increment();
+                    PendingCall caller =
+                            new PendingCall(service, id, at.get().context().future(), false);
+                    at.get().router().submit(caller, encoding, request);
+                    return caller.result();
+                })
+                .thenApply(ResultCodec::readJson);
+    }
+
+    /** Makes an asynchronous call, or refuses it at once if the service might refuse it later for lack of room. */
+    private CompletableFuture<ByteBuffer> admit(
+            String service, byte[] request, boolean isEarly, Supplier<CompletableFuture<ByteBuffer>> call) {
+        boolean isBacklogged = registry.serving()
+                .flatMap(machine -> machine.service(service))
+                .filter(ReplicatedService::isBacklogged)
+                .isPresent();
+        if (isBacklogged && ThreadRole.mayWait() && !hasLeft()) {
+            return CallbackFuture.failed(new NotExecutedException(
+                    Outcome.Reason.BUSY,
+                    "service '" + service + "' waits for a slow or loading replica, or for a checkpoint"));
+        }
+        boolean isDeferred = isEarly
+                || registry.registered(service)
+                        .filter(RegisteredObject::isAwaited)
+                        .isPresent();
+        CallWindows.Size limit = isDeferred ? DEFERRED_CALLS : CALLS.perMember(group);
+        return windows.admit("calls of service '" + service + "'", limit, request.length, call);
     }
 
     private OutcomeUnknownException unknown(String why, Exception cause) {
@@ -269,19 +300,28 @@ final class ServicesApi implements Services, ServiceInvoker {
         } catch (IllegalArgumentException e) {
             return CallbackFuture.failed(e);
         }
-        registry.counters().calls.increment();
-        if (isEarly) {
-            return submitWhenJoined(invocation.service(), encoding.get().name(), request);
-        }
+        Supplier<CompletableFuture<ByteBuffer>> call = () -> {
+            registry.counters().calls.increment();
+            if (isEarly) {
+                return submitWhenJoined(invocation.service(), encoding.get().name(), request);
+            }
+            PendingCall caller = newCaller(at.orElseThrow(), invocation.service(), blocks);
+            at.orElseThrow().router().submit(caller, encoding.get().name(), request);
+            return caller.result();
+        };
+        // A service's own thread must not wait for calls to finish, because they may be queued behind it.
+        return blocks || outer.isPresent() ? call.get() : admit(invocation.service(), request, isEarly, call);
+    }
+
+    private PendingCall newCaller(ServicesStateMachine at, String service, boolean blocks) {
         // The future of a blocking call is not completed on the callback thread, so a callback may safely wait for it.
         CompletableFuture<ByteBuffer> answer =
-                blocks ? new CallbackFuture<>(() -> {}) : at.get().context().future();
-        PendingCall caller = new PendingCall(invocation.service(), "", answer, blocks);
+                blocks ? new CallbackFuture<>(() -> {}) : at.context().future();
+        PendingCall caller = new PendingCall(service, "", answer, blocks);
         if (!blocks) {
-            outer.or(() -> suspectedCaller(invocation.service())).ifPresent(call -> call.mayWaitFor(caller));
+            registry.currentCall().or(() -> suspectedCaller(service)).ifPresent(call -> call.mayWaitFor(caller));
         }
-        at.get().router().submit(caller, encoding.get().name(), request);
-        return caller.result();
+        return caller;
     }
 
     private CompletableFuture<?> joined() {

@@ -58,6 +58,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private final Map<String, LocalReplica> localReplicas = new HashMap<>();
     private final Set<LocalReplica> ticking = new LinkedHashSet<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
+    private final Set<ReplicatedService> backlogged = new LinkedHashSet<>();
 
     /**
      * The timeout tasks of callers that wait for results. All timeouts have the same length, so the oldest task is due
@@ -182,7 +183,15 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             }
             default -> throw new MalformedException("an entry of an unknown kind");
         }
+        checkBacklogs();
         return NOTHING;
+    }
+
+    /** Lets the callers of backlogged services continue. Call it after each event that changes the replicated state. */
+    private void checkBacklogs() {
+        if (!backlogged.isEmpty()) {
+            backlogged.removeIf(service -> !service.checkBacklog());
+        }
     }
 
     private void fromReplica(ReplicatedService service, MemberId sender, int kind, ByteReader in) {
@@ -257,6 +266,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         service.end(why);
         service.checkpoints().releaseMemory();
         services.remove(service.name());
+        backlogged.remove(service);
         localReplica(service.name()).conditions().clearState();
         notifyListeners();
     }
@@ -305,6 +315,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                 }
                 caller.ifPresent(waiting -> service.await(index, waiting));
             });
+            if (service.checkBacklog()) {
+                backlogged.add(service);
+            }
         }
     }
 
@@ -383,6 +396,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         services.values().forEach(ReplicatedService::viewChanged);
         services.values().forEach(this::removeIfEnded);
         departures.check();
+        checkBacklogs();
         if (joins) {
             registry.names().forEach(this::changed);
         }
@@ -568,6 +582,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             services.clear();
             localReplicas.clear();
             ticking.clear();
+            backlogged.clear();
             index = saved.index();
             departures.restore(saved.leaving());
             saved.services().forEach(service -> services.put(service.name(), service));

@@ -68,9 +68,9 @@ final class Store {
      * @param stackChosen a future that completes when the group's stack has been chosen; writes wait for it
      */
     Store(Group group, EtcdSettings settings, CompletableFuture<?> stackChosen) {
-        this.group = group;
+        this.group = group.nonBlocking();
         this.stackChosen = stackChosen;
-        this.database = ExtendedDatabase.of(group.get(Database.class));
+        this.database = ExtendedDatabase.of(this.group.get(Database.class));
         this.table = settings.table();
         this.authKey = Key.of(table);
         this.tokenFile = settings.credentials()

@@ -69,11 +69,12 @@ class ConsortLockProviderTest {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {target instanceof ExtendedDatabase ? ExtendedDatabase.class : type},
-                (self, method, arguments) -> method.getName().equals("equals")
-                        ? false
-                        : method.getName().equals(name)
-                                ? instead.apply(arguments[0])
-                                : method.invoke(target, arguments)));
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> false;
+                    case "nonBlocking" -> self;
+                    default ->
+                        method.getName().equals(name) ? instead.apply(arguments[0]) : method.invoke(target, arguments);
+                }));
     }
 
     @Test

@@ -41,6 +41,7 @@ public final class GroupClient {
     private final Group hosted;
     private final ConsortNode.GroupRuntime runtime;
     private final Group facade;
+    private final Group nonBlockingFacade;
     private final LeaveGrace grace;
     private final ClientHolds holds;
     private final Outcome.NotExecuted<?> refusal;
@@ -54,7 +55,7 @@ public final class GroupClient {
     public GroupClient(Group group, String owner) {
         this.hosted = group;
         this.runtime = ConsortNode.runtime(group);
-        this.holds = new ClientHolds(group, runtime.environment());
+        this.holds = new ClientHolds(group.nonBlocking(), runtime.environment());
         this.refusal = new Outcome.NotExecuted<>(
                 Outcome.Reason.NOT_A_MEMBER,
                 owner + " has stopped, or has released the services of group '" + group.name() + "'");
@@ -69,6 +70,8 @@ public final class GroupClient {
                         owner,
                         limit.toMillis()));
         this.facade = (Group) wrap(group, Group.class.getClassLoader(), Group.class, ClientScope.class);
+        this.nonBlockingFacade =
+                (Group) wrap(group.nonBlocking(), Group.class.getClassLoader(), Group.class, ClientScope.class);
     }
 
     /** Returns the facade that the client uses in place of the group. */
@@ -85,18 +88,23 @@ public final class GroupClient {
     }
 
     private Object wrap(Object target, ClassLoader loader, Class<?>... types) {
-        return Proxy.newProxyInstance(loader, types, new Handler(target));
+        return Proxy.newProxyInstance(loader, types, new Handler(target, target));
     }
 
     /**
      * Returns this client's proxy for a model's API. An API that is not itself a dynamic proxy cannot be wrapped, and
      * is returned unchanged.
      */
-    private Object model(Object api) {
+    private Object model(Group group, Class<?> apiType) {
+        Object api = group.get(apiType);
         Class<?> type = api.getClass();
-        return Proxy.isProxyClass(type)
-                ? models.computeIfAbsent(api, same -> wrap(api, type.getClassLoader(), type.getInterfaces()))
-                : api;
+        if (!Proxy.isProxyClass(type)) {
+            return api;
+        }
+        return models.computeIfAbsent(api, same -> {
+            Handler handler = new Handler(api, group.nonBlocking().get(apiType));
+            return Proxy.newProxyInstance(type.getClassLoader(), type.getInterfaces(), handler);
+        });
     }
 
     private Group.Status status() {
@@ -156,8 +164,12 @@ public final class GroupClient {
     private final class Handler implements InvocationHandler {
         private final Object target;
 
-        Handler(Object target) {
+        /** The object through which resources are released when the client ends, which must not wait for room. */
+        private final Object releaser;
+
+        Handler(Object target, Object releaser) {
             this.target = target;
+            this.releaser = releaser;
         }
 
         @Override
@@ -167,7 +179,7 @@ public final class GroupClient {
             if (method.getDeclaringClass() == Object.class) {
                 return method.getName().equals("equals") ? self == arguments[0] : method.invoke(target);
             }
-            if (!(target instanceof Group)) {
+            if (!(target instanceof Group group)) {
                 return request(self, method, arguments);
             }
             return switch (method.getName()) {
@@ -177,11 +189,12 @@ public final class GroupClient {
                 case "listen" -> listen((GroupListener) arguments[0]);
                 case "delayLeave" -> delayLeave((Consumer<Duration>) arguments[0]);
                 case "sendAtEnd" -> holds.sendAtEnd((Function<Group, CompletableFuture<?>>) arguments[0]);
-                case "get" -> model(hosted.get((Class<?>) arguments[0]));
+                case "nonBlocking" -> nonBlockingFacade;
+                case "get" -> model(group, (Class<?>) arguments[0]);
                 case "admin" -> wrap(hosted, Group.class.getClassLoader(), GroupAdmin.class);
-                case "spi" -> wrap(hosted, Group.class.getClassLoader(), GroupSpi.class);
+                case "spi" -> wrap(group.spi(), Group.class.getClassLoader(), GroupSpi.class);
                 case "subject" ->
-                    wrap(hosted.subject((String) arguments[0]), Group.class.getClassLoader(), Messenger.class);
+                    wrap(group.subject((String) arguments[0]), Group.class.getClassLoader(), Messenger.class);
                 default ->
                     method.getReturnType() == CompletableFuture.class
                             ? request(self, method, arguments)
@@ -201,9 +214,9 @@ public final class GroupClient {
                 return track(registration);
             }
             if (!(result instanceof CompletableFuture<?> future)) {
-                holds.received(target, arguments, result);
+                holds.received(releaser, arguments, result);
             } else if (!(target instanceof Messenger)) {
-                future.thenAccept(value -> holds.received(target, arguments, value));
+                future.thenAccept(value -> holds.received(releaser, arguments, value));
                 if (method.isAnnotationPresent(Cancellable.class)) {
                     withdrawAtEnd(future);
                 } else if (ClientHolds.mayClaim(arguments)) {

@@ -64,7 +64,7 @@ final class GroupServices {
         if (open.isEmpty()) {
             open = Optional.of(bundles.registerService(
                     OpenGroup.class.getName(),
-                    clients.service(facade -> new OpenGroup(facade.apply(group))),
+                    clients.service(facade -> new OpenGroup(facade.apply(group).nonBlocking())),
                     new Hashtable<>(properties)));
         } else if (!properties.equals(published)) {
             open.get().setProperties(new Hashtable<>(properties));

@@ -104,15 +104,9 @@ class RatisVolumeTest {
             for (Scanner in = new Scanner(System.in, StandardCharsets.UTF_8); in.hasNextLong(); ) {
                 long count = in.nextLong();
                 Queue<CompletableFuture<?>> window = new ArrayDeque<>();
-                for (long accepted = 0; accepted < count; ) {
-                    CompletableFuture<?> next = group.submit(ByteBuffer.allocate(MESSAGE_BYTES));
-                    // A slow group accepts fewer messages than the window holds, and refuses the rest as BUSY.
-                    boolean isRefused = next.isCompletedExceptionally() && !window.isEmpty();
-                    if (!isRefused) {
-                        window.add(next);
-                        accepted++;
-                    }
-                    if (isRefused || window.size() > 64) {
+                for (long i = 0; i < count; i++) {
+                    window.add(group.submit(ByteBuffer.allocate(MESSAGE_BYTES)));
+                    if (window.size() > 64) {
                         window.remove().join();
                     }
                 }

@@ -117,7 +117,15 @@ public final class MetricCatalogue {
             counter(
                     "consort_inbox_refusals",
                     "inbox.busy",
-                    "Submissions rejected with BUSY since this node last joined."),
+                    "Submissions that found the queue full since this node last joined, including repeated attempts."),
+            counter(
+                    "consort_calls_waited",
+                    "calls.waited",
+                    "Calls that had to wait for room, or for the node to join."),
+            counter(
+                    "consort_calls_refused",
+                    "calls.refused",
+                    "Calls that were lost unless their callers checked the futures. See CONSORT-H130."),
             gauge("consort_window_bytes", "protocol.window.bytes", "Maximum bytes that this node may have in flight."),
             gauge(
                     "consort_credits_bytes",

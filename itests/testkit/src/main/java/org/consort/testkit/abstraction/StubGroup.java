@@ -17,6 +17,7 @@ import org.consort.GroupListener;
 import org.consort.GroupSpi;
 import org.consort.MemberId;
 import org.consort.Messenger;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.Receipt;
@@ -94,6 +95,19 @@ public final class StubGroup implements Group, GroupAdmin, GroupSpi {
     public GroupSpi spi() {
         return this;
     }
+
+    @Override
+    public Group nonBlocking() {
+        return this;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> waitForRoom(Supplier<CompletableFuture<T>> call) {
+        return call.get();
+    }
+
+    @Override
+    public void reportRefusal(NotExecutedException refusal) {}
 
     @Override
     public ProtocolStack stack() {

@@ -25,6 +25,7 @@ import org.consort.Outcome.Reason;
 import org.consort.PlainText;
 import org.consort.Recipient;
 import org.consort.Registration;
+import org.consort.host.calls.RefusalPolicy;
 import org.consort.spi.Blocking;
 import org.consort.spi.ValueFuture;
 import org.jspecify.annotations.Nullable;
@@ -59,10 +60,12 @@ public final class GroupMessenger implements Messenger {
     private final Owner owner;
     private final String subject;
     private final byte[] subjectBytes;
+    private final RefusalPolicy refusals;
 
     /** @throws IllegalArgumentException if the subject is invalid */
-    public GroupMessenger(Owner owner, String subject) {
+    public GroupMessenger(Owner owner, String subject, RefusalPolicy refusals) {
         this.owner = owner;
+        this.refusals = refusals;
         this.subject = Messenger.checkSubject(subject);
         this.subjectBytes = subject.getBytes(StandardCharsets.US_ASCII);
     }
@@ -86,33 +89,42 @@ public final class GroupMessenger implements Messenger {
         return new Recipient() {
             @Override
             public CompletableFuture<Void> send(ByteBuffer payload) {
-                requireNonNull(payload, "payload");
-                return asMember(
-                        (direct, sessions) -> call(sessions, member, session -> session.send(subjectBytes, payload)));
+                CompletableFuture<Void> sent = trySend(member, requireNonNull(payload, "payload"));
+                return sent.isCompletedExceptionally()
+                        ? refusals.handle(sent, RefusalPolicy.NO_TIMEOUT, unlimited -> trySend(member, payload))
+                        : sent;
             }
 
             @Override
             public CompletableFuture<ByteBuffer> ask(ByteBuffer payload, Duration timeout) {
-                return request(payload, timeout, (members, ask) -> ask.apply(member));
+                return request(payload, timeout, request -> request.ask(member));
             }
         };
     }
 
+    private CompletableFuture<Void> trySend(MemberId member, ByteBuffer payload) {
+        return asMember((direct, sessions) -> call(sessions, member, session -> session.send(subjectBytes, payload)));
+    }
+
     @Override
     public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askAll(ByteBuffer payload, Duration timeout) {
-        return request(payload, timeout, (all, ask) -> askEach(all.keySet(), ask));
+        return request(payload, timeout, request -> askEach(request.sessions.keySet(), request));
     }
 
     @Override
     public CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> ask(
             Collection<MemberId> members, ByteBuffer payload, Duration timeout) {
         List<MemberId> asked = List.copyOf(members);
-        return request(payload, timeout, (all, ask) -> askEach(asked, ask));
+        return request(payload, timeout, request -> askEach(asked, request));
     }
 
-    private CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askEach(Collection<MemberId> members, Ask ask) {
+    private CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> askEach(
+            Collection<MemberId> members, Request request) {
+        // All members are asked before the caller waits for any of them, so that a slow member does not delay the rest.
+        Map<MemberId, CompletableFuture<ByteBuffer>> tried = new LinkedHashMap<>();
+        members.forEach(member -> tried.computeIfAbsent(member, request::ask));
         Map<MemberId, CompletableFuture<Outcome<ByteBuffer>>> calls = new LinkedHashMap<>();
-        members.forEach(member -> calls.computeIfAbsent(member, to -> Outcome.of(ask.apply(to))));
+        tried.forEach((member, call) -> calls.put(member, Outcome.of(request.repeatIfRefused(member, call))));
         CompletableFuture<Map<MemberId, Outcome<ByteBuffer>>> result = owner.future();
         CompletableFuture.allOf(calls.values().toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> {
@@ -129,7 +141,8 @@ public final class GroupMessenger implements Messenger {
         ByteBuffer copy = ByteBuffer.allocate(payload.remaining())
                 .put(payload.duplicate())
                 .flip();
-        return request(copy, timeout, (all, ask) -> {
+        return request(copy, timeout, request -> {
+            Map<MemberId, PeerSession> all = request.sessions;
             List<MemberId> members = new ArrayList<>(all.keySet());
             Collections.shuffle(members, new Random(owner.random()));
             List<MemberId> suspected = members.stream()
@@ -138,7 +151,7 @@ public final class GroupMessenger implements Messenger {
             members.removeAll(suspected);
             members.addAll(suspected);
             CompletableFuture<ByteBuffer> result = owner.future();
-            askInTurn(members, ask, result, null);
+            askInTurn(members, request, result, null);
             return result;
         });
     }
@@ -150,10 +163,10 @@ public final class GroupMessenger implements Messenger {
      */
     private static void askInTurn(
             List<MemberId> members,
-            Ask ask,
+            Request request,
             CompletableFuture<ByteBuffer> result,
             @Nullable NotExecutedException earlier) {
-        CompletableFuture<ByteBuffer> call = ask.apply(members.get(0));
+        CompletableFuture<ByteBuffer> call = request.ask(members.get(0));
         cancelWith(result, call);
         call.whenComplete((reply, failure) -> {
             if (failure == null) {
@@ -163,7 +176,7 @@ public final class GroupMessenger implements Messenger {
                 if (members.size() == 1) {
                     result.completeExceptionally(reported);
                 } else {
-                    askInTurn(members.subList(1, members.size()), ask, result, reported);
+                    askInTurn(members.subList(1, members.size()), request, result, reported);
                 }
             } else {
                 result.completeExceptionally(failure);
@@ -175,29 +188,51 @@ public final class GroupMessenger implements Messenger {
         result.handle((value, failure) -> call.isDone() || call.cancel(false));
     }
 
-    /** Sends one request to a member. */
-    private interface Ask extends Function<MemberId, CompletableFuture<ByteBuffer>> {}
+    /** One attempt to send a request, with the sessions of one view. */
+    private final class Request {
+        final Map<MemberId, PeerSession> sessions;
+        private final DirectMessages direct;
+        private final ByteBuffer payload;
+        private final long deadlineNanos;
 
-    /**
-     * Validates a request, computes its deadline, and lets {@code how} send it.
-     *
-     * @param how receives the sessions with the members of the view, and a function that sends the request to one
-     *     member
-     */
+        Request(DirectMessages direct, Map<MemberId, PeerSession> sessions, ByteBuffer payload, long timeoutNanos) {
+            this.direct = direct;
+            this.sessions = sessions;
+            this.payload = payload;
+            this.deadlineNanos = direct.now() + timeoutNanos;
+        }
+
+        CompletableFuture<ByteBuffer> ask(MemberId member) {
+            return call(sessions, member, session -> session.ask(subjectBytes, payload, deadlineNanos));
+        }
+
+        CompletableFuture<ByteBuffer> repeatIfRefused(MemberId member, CompletableFuture<ByteBuffer> asked) {
+            return asked.isCompletedExceptionally()
+                    ? refusals.handle(
+                            asked,
+                            Math.max(0, deadlineNanos - direct.now()),
+                            leftNanos -> tryRequest(payload, leftNanos, next -> next.ask(member)))
+                    : asked;
+        }
+    }
+
+    /** Validates a request, and lets {@code how} send it. The timeout includes any wait for room. */
     private <T> CompletableFuture<T> request(
-            ByteBuffer payload,
-            Duration timeout,
-            BiFunction<Map<MemberId, PeerSession>, Ask, CompletableFuture<T>> how) {
+            ByteBuffer payload, Duration timeout, Function<Request, CompletableFuture<T>> how) {
         requireNonNull(payload, "payload");
         if (timeout.isNegative() || timeout.isZero()) {
             throw new IllegalArgumentException("invalid timeout " + timeout + ": it must be positive");
         }
-        return asMember((direct, sessions) -> {
-            long deadlineNanos = direct.now() + (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
-            return how.apply(
-                    sessions,
-                    member -> call(sessions, member, session -> session.ask(subjectBytes, payload, deadlineNanos)));
-        });
+        long timeoutNanos = (timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT).toNanos();
+        CompletableFuture<T> asked = tryRequest(payload, timeoutNanos, how);
+        return asked.isCompletedExceptionally()
+                ? refusals.handle(asked, timeoutNanos, leftNanos -> tryRequest(payload, leftNanos, how))
+                : asked;
+    }
+
+    private <T> CompletableFuture<T> tryRequest(
+            ByteBuffer payload, long timeoutNanos, Function<Request, CompletableFuture<T>> how) {
+        return asMember((direct, sessions) -> how.apply(new Request(direct, sessions, payload, timeoutNanos)));
     }
 
     /**

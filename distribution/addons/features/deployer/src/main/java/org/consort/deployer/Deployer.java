@@ -65,7 +65,7 @@ public final class Deployer {
     public void addGroup(Group group) {
         FeatureBackend backend;
         try {
-            backend = (FeatureBackend) group.get(Features.class);
+            backend = (FeatureBackend) group.nonBlocking().get(Features.class);
         } catch (IllegalArgumentException e) {
             LOG.debug("group={} has no features: {}", group.name(), e.getMessage());
             return;

@@ -90,7 +90,7 @@ final class Replicas {
 
     private Optional<Services> services() {
         try {
-            return Optional.of(group.get(Services.class));
+            return Optional.of(group.nonBlocking().get(Services.class));
         } catch (IllegalArgumentException noSuchModel) {
             return Optional.empty();
         }

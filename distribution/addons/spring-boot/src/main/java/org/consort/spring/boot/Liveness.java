@@ -148,7 +148,7 @@ final class Liveness implements AutoCloseable {
         if (last != null && !last.isDone()) {
             return false;
         }
-        reads.put(group, group.readPoint());
+        reads.put(group, group.nonBlocking().readPoint());
         return last != null && !last.isCompletedExceptionally();
     }
 

@@ -73,8 +73,11 @@ class ProbesTest {
         consort.cut("c");
         consort.awaitState("c", Group.State.BLOCKED);
         Group b = consort.group("b");
-        InvocationHandler losesReads = (proxy, method, arguments) ->
-                method.getName().equals("readPoint") ? new CompletableFuture<>() : method.invoke(b, arguments);
+        InvocationHandler losesReads = (proxy, method, arguments) -> switch (method.getName()) {
+            case "nonBlocking" -> proxy;
+            case "readPoint" -> new CompletableFuture<>();
+            default -> method.invoke(b, arguments);
+        };
         var stuck = applications.start(
                 (Group) Proxy.newProxyInstance(Group.class.getClassLoader(), new Class<?>[] {Group.class}, losesReads),
                 AVAILABILITY);

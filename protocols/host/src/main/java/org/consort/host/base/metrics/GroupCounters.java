@@ -51,6 +51,10 @@ public final class GroupCounters {
         DIVERGENCES,
         SLOW_NOTICES,
         PAUSES_OWN,
+        /** Calls that had to wait for room, or for the node to join. */
+        CALLS_WAITED,
+        /** Calls that were refused although their callers had not asked for the non-blocking view. */
+        CALLS_REFUSED,
         STACK_CHANGES,
         FORCED,
         /** Requests for a read point. One request serves all reads that are waiting at the time. */

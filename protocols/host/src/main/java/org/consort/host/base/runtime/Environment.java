@@ -52,6 +52,14 @@ public interface Environment {
         return false;
     }
 
+    /**
+     * Returns true if a thread that calls a group may be blocked until there is room for its call. In a simulation,
+     * that thread also runs the group.
+     */
+    default boolean mayBlockCallers() {
+        return false;
+    }
+
     /** Runs a task on an unspecified thread after the given delay, unless the returned registration is closed first. */
     Registration after(long delayNanos, Runnable task);
 

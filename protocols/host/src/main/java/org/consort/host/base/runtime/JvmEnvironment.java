@@ -158,6 +158,11 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     }
 
     @Override
+    public boolean mayBlockCallers() {
+        return true;
+    }
+
+    @Override
     public Registration after(long delayNanos, Runnable task) {
         try {
             Future<?> scheduled = alarms.schedule(task, delayNanos, TimeUnit.NANOSECONDS);

@@ -275,7 +275,7 @@ public final class BundleUpdates {
     private CompletableFuture<Boolean> releaseModel(ModelSlot slot) {
         if (!isOutdated(slot)) {
             return inPlace();
-        } else if (slot.isEnabled() && groupContext.settings().replaceNanos() == 0) {
+        } else if (slot.isEnabled() && groupContext.settings().timing().replaceNanos() == 0) {
             return CompletableFuture.completedFuture(false);
         }
         updateLimits();
@@ -364,7 +364,7 @@ public final class BundleUpdates {
 
     private CompletableFuture<Boolean> releaseProtocol(ProtocolFactory outdated) {
         String type = outdated.type();
-        if (groupContext.settings().replaceNanos() == 0) {
+        if (groupContext.settings().timing().replaceNanos() == 0) {
             modules.giveUp(type);
             return CompletableFuture.completedFuture(!type.equals(status.stack().protocol()));
         }
@@ -393,7 +393,7 @@ public final class BundleUpdates {
             return inPlace();
         }
         boolean isNeeded = isNeeded(transport);
-        if (isNeeded && groupContext.settings().replaceNanos() == 0) {
+        if (isNeeded && groupContext.settings().timing().replaceNanos() == 0) {
             return CompletableFuture.completedFuture(false);
         }
         transport.leave();
@@ -527,7 +527,9 @@ public final class BundleUpdates {
 
     private Registration startLimit(Missing module) {
         LOG.info("group={} {} is being replaced", group(), module);
-        return groupContext.environment().after(groupContext.settings().replaceNanos(), () -> timedOut(module));
+        return groupContext
+                .environment()
+                .after(groupContext.settings().timing().replaceNanos(), () -> timedOut(module));
     }
 
     private void timedOut(Missing module) {
@@ -537,7 +539,7 @@ public final class BundleUpdates {
             }
         }
         String why = module + " has been unavailable for more than replace.limit.ms="
-                + groupContext.settings().replaceNanos() / 1_000_000
+                + groupContext.settings().timing().replaceNanos() / 1_000_000
                 + ": its bundle was stopped, or its new version does not start; see the log";
         if (module.layer == Layer.TRANSPORT) {
             running.get().ifPresent(member -> renewIfPaused(member.context(), why));

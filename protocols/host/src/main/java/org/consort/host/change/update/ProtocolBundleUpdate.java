@@ -73,11 +73,11 @@ public final class ProtocolBundleUpdate implements MembershipListener {
             epochs.dropPrepared();
         }
         if (epochs.uses(factory)) {
-            transportUpdate.announcePause(context.settings().replaceNanos());
+            transportUpdate.announcePause(context.settings().timing().replaceNanos());
         }
         tick(context.now());
         context.environment()
-                .after(context.settings().replaceNanos() / 2, () -> context.execute(() -> giveUp(factory)));
+                .after(context.settings().timing().replaceNanos() / 2, () -> context.execute(() -> giveUp(factory)));
     }
 
     /**

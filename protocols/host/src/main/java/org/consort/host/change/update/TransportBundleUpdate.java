@@ -74,7 +74,7 @@ public final class TransportBundleUpdate {
         channel = Optional.of(over);
         acknowledgedBy.clear();
         token++;
-        long timeout = Math.min(TIMEOUT_NANOS, context.settings().replaceNanos() / 2);
+        long timeout = Math.min(TIMEOUT_NANOS, context.settings().timing().replaceNanos() / 2);
         long its = token;
         context.environment().after(timeout, () -> context.execute(() -> giveUp(its)));
         tick();
@@ -99,7 +99,7 @@ public final class TransportBundleUpdate {
             if (mustAcknowledge(peer) && peer.isOutboundUp()) {
                 ByteWriter body = new ByteWriter()
                         .putLong(token)
-                        .putLong(context.settings().replaceNanos());
+                        .putLong(context.settings().timing().replaceNanos());
                 sender.send(peer.id, FrameKind.AWAY, body, now);
             }
         }

@@ -63,6 +63,7 @@ public record HostSettings(
             "replace.limit.ms",
             "read.timeout.ms",
             "callback.stall.ms",
+            "submission.wait.ms",
             "submission.limit.bytes",
             "message.limit.bytes",
             "callback.limit.bytes",
@@ -103,7 +104,12 @@ public record HostSettings(
         NEVER
     }
 
-    /** The host's timeouts and intervals, in nanoseconds. */
+    /**
+     * The host's timeouts and intervals, in nanoseconds.
+     *
+     * @param replaceNanos how long a module may be missing while its bundle is updated, or 0 if the node is to leave
+     *     its groups immediately
+     */
     public record Timing(
             long suspicionNanos,
             long responseNanos,
@@ -116,6 +122,7 @@ public record HostSettings(
             long leaveCheckpointNanos,
             long leaveNanos,
             long readNanos,
+            long submissionWaitNanos,
             long callbackStallNanos,
             long replaceNanos) {
 
@@ -268,14 +275,6 @@ public record HostSettings(
         return new RejoinBackoff(timing.backoffNanos(), MAX_BACKOFF_FACTOR * timing.backoffNanos());
     }
 
-    /**
-     * Returns how long a module may be missing while its bundle is updated, or 0 if the node is to leave its groups
-     * immediately.
-     */
-    public long replaceNanos() {
-        return timing.replaceNanos();
-    }
-
     private static Timing timing(Settings settings) {
         long suspicion = settings.number("suspicion.timeout.ms", 2_000, 20, 600_000);
         long heartbeat = settings.number("heartbeat.ms", Math.min(200, Math.max(5, suspicion / 4)), 1, 60_000);
@@ -297,6 +296,7 @@ public record HostSettings(
                 settings.number("leave.checkpoint.ms", 10_000, 0, 600_000) * MILLI,
                 settings.number("leave.timeout.ms", 4_000, 10, 600_000) * MILLI,
                 settings.number("read.timeout.ms", 5_000, 10, 3_600_000) * MILLI,
+                settings.number("submission.wait.ms", 30_000, 0, 3_600_000) * MILLI,
                 settings.number("callback.stall.ms", 30_000, 100, 3_600_000) * MILLI,
                 settings.number("replace.limit.ms", 10_000, 0, 600_000) * MILLI);
     }

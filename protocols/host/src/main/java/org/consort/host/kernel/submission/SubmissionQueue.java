@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -40,21 +41,23 @@ public final class SubmissionQueue {
      */
     private static final int FIRST_BLOCK_BYTES = 8 << 10;
 
-    private static final String TIME_LIMIT = "the limit of the queue for its present rate";
+    /** The refusal is the same for all limits of the queue, so that callers that compete for it wait in one order. */
+    private static final Outcome.Failure<?> FULL =
+            new Outcome.NotExecuted<>(Reason.BUSY, "the group is slower than its callers, and the queue is full");
 
     private final ReentrantLock lock = new ReentrantLock();
+    private final LongAdder busy = new LongAdder();
     private final SlabPool pool;
     private final BlockBuilder[] levels = new BlockBuilder[Delivery.values().length];
     private final long largeLimitBytes;
     private final Runnable wake;
     private final Runnable beforeWaiting;
     private Outcome.@Nullable NotExecuted<?> refusal;
-    private boolean acceptsTallies;
+    private volatile boolean acceptsTallies;
     private boolean woken;
     private volatile boolean hasWaiting;
     private volatile int blockBytes = FIRST_BLOCK_BYTES;
     private long largeBytes;
-    private long busy;
     private @Nullable Slab takenLast;
     private LongSupplier messageBudget = () -> Long.MAX_VALUE;
     private LongSupplier largeBudget = () -> Long.MAX_VALUE;
@@ -157,10 +160,9 @@ public final class SubmissionQueue {
             boolean isCut = payload.remaining() > 2 * partBytes && future.kind() == Entries.MESSAGE;
             int length = payload.remaining()
                     + (isCut ? Fragmenter.count(payload, partBytes) * Fragmenter.OVERHEAD_BYTES : Entries.HEADER);
-            if (isOverLimit(builder, future, length)) {
-                return busy(TIME_LIMIT);
-            } else if (!builder.reserve(length, future instanceof Submission.OfOutcome)) {
-                return busy("submission.limit.bytes");
+            boolean mayUseSpare = future instanceof Submission.OfOutcome;
+            if (isOverLimit(builder, future, length) || !builder.reserve(length, mayUseSpare)) {
+                return busy();
             }
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
             long seq = isCut
@@ -229,10 +231,9 @@ public final class SubmissionQueue {
                         "the message has " + length + " bytes, but the memory budget of the smallest member allows "
                                 + affordable + ": split it, or give the members larger heaps");
             }
-            if (isOverLimit(levels[level.ordinal()], future, length)) {
-                return busy(TIME_LIMIT);
-            } else if (largeBytes > 0 && largeBytes + length > Math.min(largeLimitBytes, largeBudget.getAsLong())) {
-                return busy("the limit for all large messages together");
+            if (isOverLimit(levels[level.ordinal()], future, length)
+                    || largeBytes > 0 && largeBytes + length > Math.min(largeLimitBytes, largeBudget.getAsLong())) {
+                return busy();
             }
             largeBytes += length;
             return null;
@@ -278,12 +279,7 @@ public final class SubmissionQueue {
 
     /** Accepts tallies from now on, even while other submissions are rejected. */
     public void acceptTallies() {
-        lock.lock();
-        try {
-            acceptsTallies = true;
-        } finally {
-            lock.unlock();
-        }
+        acceptsTallies = true;
     }
 
     private void refuse(Outcome.@Nullable NotExecuted<?> with) {
@@ -496,12 +492,7 @@ public final class SubmissionQueue {
 
     /** Returns how many submissions were rejected with BUSY. */
     public long busyCount() {
-        lock.lock();
-        try {
-            return busy;
-        } finally {
-            lock.unlock();
-        }
+        return busy.sum();
     }
 
     /** Returns true if any submission is queued. Does not take the lock. Must be called on the group's thread. */
@@ -529,9 +520,8 @@ public final class SubmissionQueue {
         }
     }
 
-    private Outcome.Failure<?> busy(String bound) {
-        busy++;
-        return new Outcome.NotExecuted<>(
-                Reason.BUSY, "the group is slower than its submitters and " + bound + " is reached; try again later");
+    private Outcome.Failure<?> busy() {
+        busy.increment();
+        return FULL;
     }
 }

@@ -44,7 +44,9 @@ final class GroupScheduler implements AutoCloseable {
      * @param secrets supplies additional paths that must be hidden from jobs
      * @throws IllegalArgumentException if the group has no database
      */
-    GroupScheduler(Group group, Path data, Supplier<Set<Path>> secrets, Capacity capacity) throws IOException {
+    GroupScheduler(Group given, Path data, Supplier<Set<Path>> secrets, Capacity capacity) throws IOException {
+        // The scheduler's threads retry refused requests themselves, and have to watch their jobs meanwhile.
+        Group group = given.nonBlocking();
         JobTable table = new JobTable(group);
         Path attempts = Files.createDirectories(data.resolve("attempts-" + group.name()));
         Path archives = data.resolve("checkpoints-" + group.name());
