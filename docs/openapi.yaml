@@ -220,7 +220,7 @@ paths:
           in: query
           description: >
             An id that the client chooses to make retries safe. The message is delivered once, and every retry on any member returns the same receipt.
-            The group remembers at least the last 131,072 ids.
+            A different message under a used id gets 409. The group remembers at least the last 131,072 ids.
           schema: { type: string, pattern: "^[A-Za-z0-9._-]{1,64}$" }
         - name: level
           in: query

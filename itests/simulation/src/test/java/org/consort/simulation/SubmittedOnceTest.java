@@ -16,6 +16,8 @@ import org.consort.Message;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a message with an ID is delivered only once, no matter which member submits it again. */
 class SubmittedOnceTest extends Scenarios {
@@ -70,6 +72,28 @@ class SubmittedOnceTest extends Scenarios {
         submit("b", "world", "order-2");
         assertReceived(List.of("order-1:hello", "order-2:world"), heard);
         assertEquals(first, heard.get(0).receipt());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 200_000})
+    void different_message_under_a_used_id_is_refused_also_at_a_member_that_joined_later(int length) {
+        String text = "x".repeat(length);
+        cluster.startAll("a", "b");
+        Receipt first = submit("a", text + "1", "order-1");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        List<Message> heard = receivedBy("b");
+
+        CompletableFuture<Outcome<Receipt>> other =
+                Outcome.of(cluster.group("c").submit(bytes(text + "2"), "order-1"));
+        cluster.await("an outcome", other::isDone);
+
+        assertEquals(
+                Outcome.Reason.REFUSED,
+                assertInstanceOf(Outcome.NotExecuted.class, other.join()).reason());
+        assertEquals(first, submit("c", text + "1", "order-1"));
+        submit("a", "last", "order-2");
+        assertReceived(List.of("order-2:last"), heard);
     }
 
     @Test

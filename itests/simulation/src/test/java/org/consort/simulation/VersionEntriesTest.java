@@ -11,6 +11,7 @@ import org.consort.Outcome;
 import org.consort.host.ConsortNode;
 import org.consort.host.HostInternals;
 import org.consort.host.base.wire.Entries;
+import org.consort.host.base.wire.ModuleVersion;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.WireVersion;
@@ -49,7 +50,8 @@ class VersionEntriesTest extends Scenarios {
 
         submit(
                 new VersionLevels.Announcement(
-                                Map.of("host", WireVersion.FIRST, "history", new WireVersion(1, 1)), List.of("b"))
+                                Map.of("host", ModuleVersion.HOST.wire(), "history", new WireVersion(1, 1)),
+                                List.of("b"))
                         .entry(),
                 Delivery.ATOMIC);
         assertTrue(raise("a").contains("b has not accepted a as an operator"));

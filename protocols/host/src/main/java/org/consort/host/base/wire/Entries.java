@@ -2,6 +2,7 @@ package org.consort.host.base.wire;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.zip.CRC32C;
 
 /**
  * Reads and writes the entries of a block. A block is a sequence of entries, each {@code [int length][byte kind][int
@@ -125,6 +126,17 @@ public final class Entries {
             hash = (hash ^ (b & 0xff)) * FNV_PRIME;
         }
         return hash;
+    }
+
+    /**
+     * Returns the length and the CRC-32C of a message in one number, which is 0 only for an empty message. It detects
+     * mistakes, not attacks, and is fast enough for the group's thread. Consumes the buffer.
+     */
+    public static long checksum(ByteBuffer message) {
+        long length = message.remaining();
+        CRC32C crc = new CRC32C();
+        crc.update(message);
+        return length << Integer.SIZE | crc.getValue();
     }
 
     /** Returns a copy of the message with its ID prepended, in the format for {@link #ONCE_TARGET}. */

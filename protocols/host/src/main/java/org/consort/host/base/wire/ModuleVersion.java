@@ -21,7 +21,10 @@ public record ModuleVersion(String name, WireVersion wire) {
      * new minor number, and must not take effect until the group's version level has reached that number, because
      * members ignore entries that they can't decode.
      */
-    public static final ModuleVersion HOST = new ModuleVersion(VersionLevel.HOST, WireVersion.FIRST);
+    public static final ModuleVersion HOST = new ModuleVersion(VersionLevel.HOST, new WireVersion(1, 1));
+
+    /** The host's version level from which the group remembers a checksum with the ID of each message. */
+    public static final int ID_CHECKSUMS = 1;
 
     /** Parses the text form. A text without a version denotes the first wire version. */
     public static ModuleVersion parse(String text) {

@@ -52,7 +52,7 @@ public final class DeliveryTask implements Runnable {
 
     private @Nullable Submission<?>[] futures = new Submission<?>[0];
     private @Nullable ByteBuffer[] results = new ByteBuffer[0];
-    private Map<Integer, Receipt> earlier = Map.of();
+    private Map<Integer, Outcome<ByteBuffer>> earlier = Map.of();
 
     public DeliveryTask(MemberId sender, Delivery level, long epoch, long firstIndex) {
         this.sender = sender;
@@ -81,15 +81,12 @@ public final class DeliveryTask implements Runnable {
         results[position] = result;
     }
 
-    /**
-     * Records that the message at the given position is a duplicate, so that its submitter gets the receipt of the
-     * original message.
-     */
-    public void earlier(int position, Receipt receipt) {
+    /** Records the outcome of the message at the given position, whose ID an earlier message has used. */
+    public void earlier(int position, Outcome<ByteBuffer> outcome) {
         if (earlier.isEmpty()) {
             earlier = new HashMap<>();
         }
-        earlier.put(position, receipt);
+        earlier.put(position, outcome);
     }
 
     /** Returns true if the block is atomic, so that each of its entries has its own index in the log. */
@@ -161,9 +158,11 @@ public final class DeliveryTask implements Runnable {
         }
         for (int i = 0; i < futures.length; i++) {
             Submission<?> future = futures[i];
-            if (future != null) {
-                Receipt first = earlier.isEmpty() ? null : earlier.get(i);
-                future.acknowledge(first == null ? receipt(i) : first, result(i));
+            Outcome<ByteBuffer> repeated = earlier.isEmpty() ? null : earlier.get(i);
+            if (future != null && repeated != null) {
+                future.finish(repeated);
+            } else if (future != null) {
+                future.acknowledge(receipt(i), result(i));
             }
         }
     }

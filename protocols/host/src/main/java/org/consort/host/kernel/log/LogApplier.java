@@ -11,7 +11,6 @@ import org.consort.Delivery;
 import org.consort.GroupListener;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Receipt;
 import org.consort.View;
 import org.consort.host.base.metrics.GroupCounters;
 import org.consort.host.base.metrics.GroupCounters.Count;
@@ -19,6 +18,7 @@ import org.consort.host.base.runtime.Callbacks;
 import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.base.runtime.Listeners;
 import org.consort.host.base.wire.Entries;
+import org.consort.host.base.wire.Original;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.submission.SubmissionQueue;
 import org.consort.spi.ByteReader;
@@ -113,7 +113,6 @@ public final class LogApplier {
         this.callbacks = callbacks;
         this.listeners = listeners;
         this.counters = counters;
-
         this.hostEntries = hostEntries;
         for (Delivery level : Delivery.values()) {
             filters[level.ordinal()] = new DuplicateFilter();
@@ -165,7 +164,7 @@ public final class LogApplier {
     public void adoptTables(ByteReader tables) {
         levels.read(tables);
         duplicates().read(tables);
-        submissionIds.read(tables);
+        submissionIds.read(tables, levels.hasIdChecksums());
         lineage.read(tables);
     }
 
@@ -398,7 +397,7 @@ public final class LogApplier {
 
     /**
      * Returns false for a message whose ID is already in the log. Its submitter then gets the receipt of the original
-     * message.
+     * message, or a refusal if the two differ.
      */
     private boolean isFirstWithId(int target, LogEntry message, DeliveryTask delivery) {
         if (target == Entries.MESSAGE_TARGET) {
@@ -409,11 +408,13 @@ public final class LogApplier {
             counters.add(Count.ENTRIES_UNKNOWN_TARGET);
             return false;
         }
-        Optional<Receipt> known = submissionIds.take(
-                message.slab().slice(message.offset() + 1, id), new Receipt(message.epoch(), message.index()));
+        long checksum = levels.hasIdChecksums() ? Entries.checksum(message.payload()) : 0;
+        Optional<Original> known = submissionIds.take(
+                message.slab().slice(message.offset() + 1, id),
+                new Original(message.epoch(), message.index(), checksum));
         known.ifPresent(first -> {
             counters.add(Count.DUPLICATES_REMOVED);
-            delivery.earlier(done, first);
+            delivery.earlier(done, first.outcomeOfRepetition(checksum));
         });
         return known.isEmpty();
     }

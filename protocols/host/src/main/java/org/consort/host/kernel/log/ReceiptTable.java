@@ -2,17 +2,17 @@ package org.consort.host.kernel.log;
 
 import java.util.Arrays;
 import java.util.Optional;
-import org.consort.Receipt;
+import org.consort.host.base.wire.Original;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
 /**
- * A hash table from 128-bit hashes to receipts, in insertion order. It consists of flat arrays, so that a snapshot is
- * cheap. Nothing is ever removed.
+ * A hash table from 128-bit hashes to receipts and checksums, in insertion order. It consists of flat arrays, so that a
+ * snapshot is cheap. Nothing is ever removed.
  */
 final class ReceiptTable {
 
-    private static final int ROW = 4;
+    private static final int ROW = 5;
     private static final int FIRST_ROWS = 64;
 
     private long[] rows = new long[ROW * FIRST_ROWS];
@@ -23,21 +23,22 @@ final class ReceiptTable {
         return size;
     }
 
-    Optional<Receipt> find(long high, long low) {
-        int row = slots[slot(high, low)] - 1;
-        return row < 0 ? Optional.empty() : Optional.of(new Receipt(rows[ROW * row + 2], rows[ROW * row + 3]));
+    Optional<Original> find(long high, long low) {
+        int at = ROW * (slots[slot(high, low)] - 1);
+        return at < 0 ? Optional.empty() : Optional.of(new Original(rows[at + 2], rows[at + 3], rows[at + 4]));
     }
 
-    /** Adds a receipt whose hash is not in the table yet. */
-    void add(long high, long low, Receipt receipt) {
+    /** Adds a message whose hash is not in the table yet. */
+    void add(long high, long low, Original message) {
         if (ROW * size == rows.length) {
             grow();
         }
         int at = ROW * size;
         rows[at] = high;
         rows[at + 1] = low;
-        rows[at + 2] = receipt.epoch();
-        rows[at + 3] = receipt.index();
+        rows[at + 2] = message.epoch();
+        rows[at + 3] = message.index();
+        rows[at + 4] = message.checksum();
         slots[slot(high, low)] = ++size;
     }
 
@@ -65,18 +66,20 @@ final class ReceiptTable {
         return rows[ROW * row] == high && rows[ROW * row + 1] == low;
     }
 
-    void write(ByteWriter out) {
+    void write(ByteWriter out, boolean hasChecksums) {
         out.putInt(size);
         for (int i = 0; i < ROW * size; i++) {
-            out.putLong(rows[i]);
+            if (hasChecksums || i % ROW < ROW - 1) {
+                out.putLong(rows[i]);
+            }
         }
     }
 
-    static ReceiptTable read(ByteReader in, int most) {
+    static ReceiptTable read(ByteReader in, int most, boolean hasChecksums) {
         ReceiptTable table = new ReceiptTable();
-        int count = in.count(most, ROW * Long.BYTES);
+        int count = in.count(most, (hasChecksums ? ROW : ROW - 1) * Long.BYTES);
         for (int i = 0; i < count; i++) {
-            table.add(in.getLong(), in.getLong(), new Receipt(in.getLong(), in.getLong()));
+            table.add(in.getLong(), in.getLong(), Original.read(in, hasChecksums));
         }
         return table;
     }

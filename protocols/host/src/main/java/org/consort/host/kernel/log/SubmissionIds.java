@@ -3,15 +3,16 @@ package org.consort.host.kernel.log;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Optional;
-import org.consort.Receipt;
+import org.consort.host.base.wire.Original;
 import org.consort.internal.Digests;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 
 /**
- * Remembers the receipts of messages that were submitted with an id, so that a message that is submitted again, at any
- * member, is delivered once. It is replicated: equal at all members at the same index, and part of every snapshot.
+ * Remembers the receipts and checksums of messages that were submitted with an id, so that a message that is submitted
+ * again, at any member, is delivered once. It is replicated: equal at all members at the same index, and part of every
+ * snapshot.
  *
  * <p>It remembers at least the last {@value #REMEMBERED} ids, and at most twice as many: when the younger half is full,
  * the older half is dropped.
@@ -22,7 +23,7 @@ public final class SubmissionIds {
     public static final int REMEMBERED = 1 << 17;
 
     private final int remembered;
-    private final MessageDigest digest;
+    private final MessageDigest digest = Digests.sha256();
     private ReceiptTable young = new ReceiptTable();
     private ReceiptTable old = new ReceiptTable();
 
@@ -33,34 +34,33 @@ public final class SubmissionIds {
 
     SubmissionIds(int remembered) {
         this.remembered = remembered;
-        this.digest = Digests.sha256();
     }
 
     /**
-     * Adds an id with the log position of its message, unless the id is already known.
+     * Adds an id with its message, unless the id is already known.
      *
-     * @return the position of the earlier message with this id; empty if this is the first one
+     * @return the earlier message with this id; empty if this is the first one
      */
-    public Optional<Receipt> take(ByteBuffer id, Receipt at) {
+    public Optional<Original> take(ByteBuffer id, Original message) {
         digest.update(id);
         ByteBuffer hash = ByteBuffer.wrap(digest.digest());
         long high = hash.getLong();
         long low = hash.getLong();
-        Optional<Receipt> known = young.find(high, low).or(() -> old.find(high, low));
+        Optional<Original> known = young.find(high, low).or(() -> old.find(high, low));
         if (known.isEmpty()) {
             if (young.size() == remembered) {
                 old = young;
                 young = new ReceiptTable();
             }
-            young.add(high, low, at);
+            young.add(high, low, message);
         }
         return known;
     }
 
     /** Serializes the remembered IDs, for inclusion in a snapshot. */
-    public void write(ByteWriter out) {
-        old.write(out);
-        young.write(out);
+    public void write(ByteWriter out, boolean hasChecksums) {
+        old.write(out, hasChecksums);
+        young.write(out, hasChecksums);
     }
 
     /**
@@ -68,8 +68,8 @@ public final class SubmissionIds {
      *
      * @throws MalformedException if the input is malformed
      */
-    public void read(ByteReader in) {
-        old = ReceiptTable.read(in, remembered);
-        young = ReceiptTable.read(in, remembered);
+    public void read(ByteReader in, boolean hasChecksums) {
+        old = ReceiptTable.read(in, remembered, hasChecksums);
+        young = ReceiptTable.read(in, remembered, hasChecksums);
     }
 }

@@ -79,6 +79,11 @@ public final class VersionLevels {
         return level == null ? VersionLevel.NONE : level.minor();
     }
 
+    /** Returns true if the {@link SubmissionIds} have checksums, in the state and in snapshots. */
+    public boolean hasIdChecksums() {
+        return level(VersionLevel.HOST) >= ModuleVersion.ID_CHECKSUMS;
+    }
+
     /** Returns true if the group uses the given model. May be called from any thread. */
     public boolean has(String model) {
         return levels.containsKey(model);

@@ -256,7 +256,7 @@ public final class GroupState implements GroupSnapshot.Source {
         ByteWriter tables = new ByteWriter();
         levels.write(tables);
         applier.duplicates().write(tables);
-        submissionIds.write(tables);
+        submissionIds.write(tables, levels.hasIdChecksums());
         lineage().write(tables);
         ByteWriter voteBytes = new ByteWriter();
         vote.write(voteBytes);

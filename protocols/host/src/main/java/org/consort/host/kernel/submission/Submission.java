@@ -32,7 +32,8 @@ public abstract class Submission<T> extends CallbackFuture<T> {
         return own;
     }
 
-    private void finish(Outcome<ByteBuffer> outcome) {
+    /** Completes or fails the submission. */
+    public void finish(Outcome<ByteBuffer> outcome) {
         if (outcome instanceof Outcome.Done<ByteBuffer> done) {
             acknowledge(done.receipt(), done.value());
         } else {

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import org.consort.Receipt;
+import org.consort.host.base.wire.Original;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -18,8 +18,9 @@ class SubmissionIdsTest {
 
     private final SubmissionIds ids = new SubmissionIds(REMEMBERED);
 
-    private static Optional<Receipt> take(SubmissionIds from, long number) {
-        return from.take(ByteBuffer.wrap(("id-" + number).getBytes(StandardCharsets.US_ASCII)), new Receipt(1, number));
+    private static Optional<Original> take(SubmissionIds from, long number) {
+        ByteBuffer id = ByteBuffer.wrap(("id-" + number).getBytes(StandardCharsets.US_ASCII));
+        return from.take(id, new Original(1, number, -number));
     }
 
     @Test
@@ -27,7 +28,7 @@ class SubmissionIdsTest {
         for (int i = 0; i < 10 * REMEMBERED; i++) {
             assertEquals(Optional.empty(), take(ids, i));
             long before = Math.max(0, i - REMEMBERED + 1);
-            assertEquals(Optional.of(new Receipt(1, before)), take(ids, before));
+            assertEquals(Optional.of(new Original(1, before, -before)), take(ids, before));
         }
         assertEquals(Optional.empty(), take(ids, 0));
     }
@@ -38,9 +39,9 @@ class SubmissionIdsTest {
             take(ids, i);
         }
         ByteWriter out = new ByteWriter();
-        ids.write(out);
+        ids.write(out, true);
         SubmissionIds restored = new SubmissionIds(REMEMBERED);
-        restored.read(ByteReader.of(out.toBytes()));
+        restored.read(ByteReader.of(out.toBytes()), true);
         for (int i = 1500; i < 5000; i++) {
             take(ids, i);
             take(restored, i);
@@ -53,6 +54,6 @@ class SubmissionIdsTest {
     @Test
     void saved_table_with_an_excessive_entry_count_is_rejected() {
         byte[] bytes = new ByteWriter().putInt(Integer.MAX_VALUE).toBytes();
-        assertThrows(MalformedException.class, () -> ids.read(ByteReader.of(bytes)));
+        assertThrows(MalformedException.class, () -> ids.read(ByteReader.of(bytes), true));
     }
 }
