@@ -194,7 +194,7 @@ class CommunicatorTest {
         CompletableFuture<List<CompletableFuture<Void>>> ahead = CompletableFuture.supplyAsync(() ->
                 IntStream.range(0, 1100).mapToObj(i -> members.get(0).barrier()).toList());
         while (waitedCalls() == 0 && !ahead.isDone()) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
 
         IntStream.range(0, 1100).forEach(i -> members.get(1).barrier());

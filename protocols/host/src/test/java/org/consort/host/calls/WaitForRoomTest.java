@@ -43,7 +43,7 @@ class WaitForRoomTest {
         Thread thread = new Thread(task);
         thread.start();
         while (thread.isAlive() && thread.getState() != Thread.State.TIMED_WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
         }
         return thread;
     }
