@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -42,7 +42,7 @@ final class AsyncWrites {
 
     private static final CompletableFuture<Void> SETTLED = CompletableFuture.completedFuture(null);
 
-    private final Semaphore room = new Semaphore(LIMIT_BYTES, true);
+    private final Semaphore room = new Semaphore(LIMIT_BYTES);
 
     /** Guards {@link #queues} and {@link #leaveDelay}. */
     private final Lock lock = new ReentrantLock();
@@ -83,37 +83,59 @@ final class AsyncWrites {
             try {
                 future.complete(result.apply(outcome.orThrow()));
             } catch (RuntimeException | Error e) {
-                future.completeExceptionally(e);
+                fail(e);
+            }
+        }
+
+        void fail(Throwable failure) {
+            try {
+                if (failure instanceof NotExecutedException refusal) {
+                    table.opened().spi().reportRefusal(refusal);
+                }
+            } catch (NotExecutedException bundleHasStopped) {
+                // The stop of a bundle with unfinished writes has been logged already.
+            } finally {
+                future.completeExceptionally(failure);
             }
         }
     }
 
     /**
-     * Queues a write that returns one row. If the queues are full, blocks until there is room, unless the calling
-     * thread is one that must not block.
+     * Queues a write that returns one row. If the queues are full, waits for room as all calls of the group do.
      *
      * @param check runs before the write is sent. It may block, and the write fails if it throws
      * @param result converts the returned row. It may run application code
      */
     <T> CompletableFuture<T> submit(
             Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, T> result) {
-        Pending<T> pending = new Pending<>(
+        WriteBatch.Write fenced = write.fencedBy(table.fence());
+        Supplier<Optional<CompletableFuture<T>>> attempt = () -> tryAdd(new Pending<>(
                 table,
-                write.fencedBy(table.fence()),
+                fenced,
                 check,
                 result,
                 Deadline.forRequest(),
                 new CallbackFuture<>(),
-                new CompletableFuture<>());
-        if (!reserve(pending)) {
-            return CallbackFuture.failed(new NotExecutedException(
-                    Outcome.Reason.BUSY,
-                    "the unfinished asynchronous writes of this node take " + (LIMIT_BYTES >> 20)
-                            + " MiB: wait for some of their futures before you write more"));
+                new CompletableFuture<>()));
+        return attempt.get()
+                .orElseGet(() ->
+                        table.opened().spi().waitForRoom(() -> attempt.get().orElseGet(AsyncWrites::busy)));
+    }
+
+    private static <T> CompletableFuture<T> busy() {
+        return CallbackFuture.failed(new NotExecutedException(
+                Outcome.Reason.BUSY,
+                "the unfinished asynchronous writes of this node take " + (LIMIT_BYTES >> 20) + " MiB"));
+    }
+
+    /** Queues a write and returns its future, or returns empty if there is no room. */
+    private <T> Optional<CompletableFuture<T>> tryAdd(Pending<T> pending) {
+        if (!room.tryAcquire(pending.bytes())) {
+            return Optional.empty();
         }
         track(pending);
-        add(new QueueId(table.name(), Optional.empty()), pending);
-        return pending.future();
+        add(new QueueId(pending.table().name(), Optional.empty()), pending);
+        return Optional.of(pending.future());
     }
 
     /** Lets later calls for the row wait for a write, and also the release of any grant that may guard it. */
@@ -173,25 +195,6 @@ final class AsyncWrites {
             return queue != null && queue.add(pending);
         } finally {
             lock.unlock();
-        }
-    }
-
-    private boolean reserve(Pending<?> pending) {
-        long limitNanos = Threads.mayWait() ? pending.deadline().limitNanos() : 0;
-        boolean wasInterrupted = false;
-        try {
-            while (true) {
-                try {
-                    long nanos = limitNanos - pending.deadline().elapsedNanos();
-                    return room.tryAcquire(pending.bytes(), nanos, TimeUnit.NANOSECONDS);
-                } catch (InterruptedException e) {
-                    wasInterrupted = true;
-                }
-            }
-        } finally {
-            if (wasInterrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 
@@ -298,6 +301,6 @@ final class AsyncWrites {
     private void fail(Pending<?> pending, Throwable failure) {
         room.release(pending.bytes());
         pending.settled().complete(null);
-        ListenerPool.COMPLETIONS.execute(() -> pending.future().completeExceptionally(failure));
+        ListenerPool.COMPLETIONS.execute(() -> pending.fail(failure));
     }
 }

@@ -28,12 +28,14 @@ import org.consort.database.Transaction;
 public final class DistributedCountDownLatch {
 
     private final Table table;
+    private final String name;
     private final Key key;
     private final Key countKey;
     private final long count;
 
-    private DistributedCountDownLatch(Group group, String name, long count) {
-        this.table = Table.of(group, "objects.latches");
+    private DistributedCountDownLatch(Table table, String name, long count) {
+        this.table = table;
+        this.name = name;
         this.key = Table.key(name);
         this.countKey = Table.prefix(name);
         this.count = count;
@@ -50,7 +52,17 @@ public final class DistributedCountDownLatch {
         if (count < 0) {
             throw new IllegalArgumentException("invalid count " + count + ": use 0 or more");
         }
-        return new DistributedCountDownLatch(group, name, count);
+        return new DistributedCountDownLatch(Table.of(group, "objects.latches"), name, count);
+    }
+
+    /** Returns a view whose {@link #getCount} sends no message, and {@linkplain DistributedMap#local may be stale}. */
+    public DistributedCountDownLatch local() {
+        return new DistributedCountDownLatch(table.local(), name, count);
+    }
+
+    /** Returns a view whose writes are {@linkplain DistributedMap#unfenced not fenced}. */
+    public DistributedCountDownLatch unfenced() {
+        return new DistributedCountDownLatch(table.unfenced(), name, count);
     }
 
     /** Decrements the latch's count by one. */
@@ -74,9 +86,9 @@ public final class DistributedCountDownLatch {
         outcome.orThrow();
     }
 
-    /** Returns how many more calls of {@link #countDown} are needed to open the latch. The read is linearizable. */
+    /** Returns how many more calls of {@link #countDown} are needed to open the latch. */
     public long getCount() {
-        return remaining(table.read(key), Deadline.forRequest());
+        return remaining(table.lookUp(key), Deadline.forRequest());
     }
 
     /** Waits until the count is zero. */
@@ -123,8 +135,8 @@ public final class DistributedCountDownLatch {
         if (inUse != count) {
             throw new RejectedException(
                     DatabaseError.CONFLICT,
-                    "latch '" + PlainText.line(key.toString()) + "' is in use with a count of " + inUse + ", not "
-                            + count + ": use the same count everywhere, or delete the latch first");
+                    "latch '" + PlainText.line(name) + "' is in use with a count of " + inUse + ", not " + count
+                            + ": use the same count everywhere, or delete the latch first");
         }
     }
 }

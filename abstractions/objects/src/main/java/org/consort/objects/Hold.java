@@ -15,6 +15,7 @@ import org.consort.Registration;
 import org.consort.database.LockHandle;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
+import org.consort.spi.ThreadRole;
 import org.slf4j.Logger;
 
 /**
@@ -175,7 +176,7 @@ final class Hold {
     void release() {
         CompletableFuture<?> written = CompletableFuture.anyOf(
                 CompletableFuture.allOf(writes.settled(), WriteSet.ofThread().settled()), end);
-        if (written.isDone() || Threads.mayWait()) {
+        if (written.isDone() || ThreadRole.mayWait()) {
             Blocking.join(written);
             releaseNow();
         } else {

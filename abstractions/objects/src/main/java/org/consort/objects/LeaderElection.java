@@ -26,6 +26,7 @@ import org.consort.database.Transaction;
 import org.consort.internal.ClientScope;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
+import org.consort.spi.ThreadRole;
 import org.slf4j.Logger;
 
 /**
@@ -286,7 +287,7 @@ public final class LeaderElection {
             boolean isOwnThread = Thread.currentThread().equals(thread);
             withdraw();
             Deadline never = new Deadline(System.nanoTime(), Long.MAX_VALUE, true, false);
-            while (!isOwnThread && Threads.mayWait() && !never.await(ended, REPORT_NANOS) && !never.isOver()) {
+            while (!isOwnThread && ThreadRole.mayWait() && !never.await(ended, REPORT_NANOS) && !never.isOver()) {
                 LOG.warn("CONSORT-O106 election={} the leader's task has not ended yet; waiting for it", key);
             }
         }

@@ -14,6 +14,7 @@ import org.consort.MemberId;
 import org.consort.Registration;
 import org.consort.database.LockHandle;
 import org.consort.internal.PlainTextLogger;
+import org.consort.spi.ThreadRole;
 import org.slf4j.Logger;
 
 /**
@@ -121,7 +122,7 @@ final class MembershipLease {
      * takes longer than a lease, it continues in the background.
      */
     void awaitRelease(CompletableFuture<Void> released) {
-        if (Threads.mayWait()) {
+        if (ThreadRole.mayWait()) {
             session.await(released, Deadline.uninterruptible(leaseNanos));
         }
     }

@@ -24,6 +24,7 @@ import org.consort.database.Database;
 import org.consort.database.ExtendedDatabase;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
+import org.consort.spi.ThreadRole;
 import org.slf4j.Logger;
 
 /** The state that all distributed objects of one group share on this node. It sends blocking requests. */
@@ -158,7 +159,7 @@ final class Session {
             try {
                 return read.get();
             } catch (NotExecutedException e) {
-                if (!isTransient(e.outcome()) || !Threads.mayWait() || !pause(10 * FIRST_PAUSE_NANOS, deadline)) {
+                if (!isTransient(e.outcome()) || !ThreadRole.mayWait() || !pause(10 * FIRST_PAUSE_NANOS, deadline)) {
                     throw e;
                 }
             }

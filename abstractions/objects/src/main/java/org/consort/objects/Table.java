@@ -35,26 +35,28 @@ import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
 import org.consort.internal.Utf8;
+import org.consort.spi.ThreadRole;
 
 /**
  * A table of the database with blocking methods. A write creates it if it does not exist, and a missing table reads as
  * empty.
  *
+ * @param opened the group, or its non-blocking view, on which the application has opened the object
  * @param isLocal whether the application's reads may be stale
  * @param given the grants that fence all writes
  * @param followsThread whether the grants of the writing thread do so too
  */
-record Table(Session session, String name, boolean isLocal, Fence given, boolean followsThread) {
+record Table(Session session, Group opened, String name, boolean isLocal, Fence given, boolean followsThread) {
 
     private static final int NAME_LIMIT_BYTES = 256;
     private static final Key ANY_KEY = Key.of(0);
 
     static Table of(Group group, String name) {
-        return new Table(Session.of(group), name, false, Fence.NONE, true);
+        return new Table(Session.of(group), group, name, false, Fence.NONE, true);
     }
 
     Table local() {
-        return new Table(session, name, true, given, followsThread);
+        return new Table(session, opened, name, true, given, followsThread);
     }
 
     Table unfenced() {
@@ -62,11 +64,11 @@ record Table(Session session, String name, boolean isLocal, Fence given, boolean
     }
 
     Table fencedOnlyBy(Fence fence) {
-        return new Table(session, name, isLocal, fence, false);
+        return new Table(session, opened, name, isLocal, fence, false);
     }
 
     Table fencedBy(Grant grant) {
-        return new Table(session, name, isLocal, given.and(new Fence(Set.of(grant))), followsThread);
+        return new Table(session, opened, name, isLocal, given.and(new Fence(Set.of(grant))), followsThread);
     }
 
     /** Returns the fence of a write that the calling thread makes now. */
@@ -171,7 +173,7 @@ record Table(Session session, String name, boolean isLocal, Fence given, boolean
     }
 
     private void awaitWrites(CompletableFuture<Void> settled) {
-        if (!settled.isDone() && Threads.mayWait() && !session.await(settled, Deadline.forRequest())) {
+        if (!settled.isDone() && ThreadRole.mayWait() && !session.await(settled, Deadline.forRequest())) {
             throw new NotExecutedException(
                     Outcome.Reason.BLOCKED,
                     "earlier asynchronous writes have not finished in time; this node is "
@@ -227,7 +229,7 @@ record Table(Session session, String name, boolean isLocal, Fence given, boolean
 
     /** Returns true if the application's reads are local. A callback can't wait for the group, so its reads are. */
     boolean readsLocally() {
-        return isLocal || !Threads.mayWait();
+        return isLocal || !ThreadRole.mayWait();
     }
 
     /** Reads a row for the application. */

@@ -48,17 +48,12 @@ final class Threads {
         };
     }
 
-    /** Returns true if the calling thread may block. Returns false on the threads that complete a group's futures. */
-    static boolean mayWait() {
-        return !ThreadRole.CALLBACK.isCurrent() && !ThreadRole.EVENT_LOOP.isCurrent();
-    }
-
     /**
      * Throws if the calling thread must not block. Call it before sending a request, so that the exception implies that
      * the request had no effect.
      */
     static void checkMayWait() {
-        if (!mayWait()) {
+        if (!ThreadRole.mayWait()) {
             throw new IllegalStateException("a callback of a group called a blocking method of a distributed object,"
                     + " which could wait forever for that same thread: call it from another thread");
         }

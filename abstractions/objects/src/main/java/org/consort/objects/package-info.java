@@ -33,8 +33,7 @@
  * blocking write to a queue, topic or latch. Cancelling a future does not withdraw the write. Futures complete on a
  * pool of threads, in any order. Their dependent stages may block. Other futures in this JVM then wait up to a quarter
  * of a second for another thread, and longer if all 64 threads are busy: give slow stages an executor of their own. If
- * the unfinished writes take 16 MiB, a call waits for room. After 30 seconds, or immediately in a callback of a group,
- * its future fails with {@link org.consort.Outcome.Reason#BUSY}.
+ * the unfinished writes take 16 MiB, a call waits for room, as a message does.
  *
  * <p><b>Timeouts.</b> A method with a timeout reports an unreachable group as a timeout. It gives the group up to one
  * second for the first answer, even if the timeout is shorter.
