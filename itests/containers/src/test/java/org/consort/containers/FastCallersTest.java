@@ -193,6 +193,17 @@ class FastCallersTest {
     }
 
     @Test
+    void messages_that_were_accepted_but_end_with_their_member_are_counted() {
+        Group a = consort.group("a");
+        pauseUntilResumed("b");
+        IntStream.range(0, 3).forEach(i -> a.submit(numbered(i)));
+
+        consort.kill("a");
+
+        Await.until("they are counted", () -> a.statistics().number("calls.refused") == 3);
+    }
+
+    @Test
     void objects_of_the_group_and_of_its_view_share_their_locks() {
         Group a = consort.group("a");
         DistributedLock lock = DistributedLock.of(a, "shared");

@@ -77,7 +77,7 @@ final class Ending {
         Collections.addAll(
                 closingSteps,
                 () -> LOG.info("group={} member={} ends={} why=\"{}\"", context.name(), context.self(), end, why),
-                () -> context.executors().callbacks().execute(parts.submissions.close(why)),
+                () -> context.executors().callbacks().execute(parts.submissions.close(why, this::reportUnfinished)),
                 parts.joiner::close,
                 parts.sponsor::close,
                 parts.retention::close,
@@ -123,6 +123,21 @@ final class Ending {
                     cause);
         } catch (OutOfMemoryError again) {
             // The log message is dropped, because the remaining closing steps matter more.
+        }
+    }
+
+    private void reportUnfinished(int submissions) {
+        if (submissions > 0) {
+            // A failure to log must not keep the submissions from failing.
+            context.executors().callbacks().execute(() -> {
+                context.counters().add(Count.CALLS_REFUSED, submissions);
+                LOG.warn(
+                        "CONSORT-H131 group={} member={} has ended with {} unfinished submissions, which may be lost"
+                                + " unless their callers check the futures",
+                        context.name(),
+                        context.self(),
+                        submissions);
+            });
         }
     }
 

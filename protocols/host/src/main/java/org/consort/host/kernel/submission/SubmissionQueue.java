@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.consort.Delivery;
@@ -379,10 +380,11 @@ public final class SubmissionQueue {
      * Closes the queue, which rejects all submissions from now on, and releases all memory. Must be called on the
      * group's thread.
      *
+     * @param count receives the number of pending submissions
      * @return a task that fails every pending submission: as not executed if the protocol never received it, and
      *     otherwise with an unknown outcome
      */
-    public Runnable close(String why) {
+    public Runnable close(String why, IntConsumer count) {
         settle();
         List<Submission<?>> never = new ArrayList<>();
         List<Submission<?>> perhaps = new ArrayList<>();
@@ -397,6 +399,7 @@ public final class SubmissionQueue {
         } finally {
             lock.unlock();
         }
+        count.accept(never.size() + perhaps.size());
         Outcome.Unknown<?> unknown =
                 new Outcome.Unknown<>(why + "; it may be in the log: look for it there before you submit it again");
         return () -> {

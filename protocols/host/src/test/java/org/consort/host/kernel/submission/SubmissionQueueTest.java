@@ -179,7 +179,7 @@ class SubmissionQueueTest {
         CompletableFuture<Outcome<ByteBuffer>> sent = submit(1);
         submissions.take(Delivery.ATOMIC, 0, Block.LIMIT_BYTES);
         CompletableFuture<Outcome<ByteBuffer>> kept = submit(1);
-        submissions.close("over").run();
+        submissions.close("over", count -> {}).run();
         assertInstanceOf(Outcome.Unknown.class, sent.join());
         assertInstanceOf(Outcome.NotExecuted.class, kept.join());
         assertInstanceOf(Outcome.NotExecuted.class, submit(1).join());
