@@ -1,7 +1,9 @@
 package org.consort.database;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.consort.Provisional;
+import org.consort.Receipt;
 import org.consort.spi.model.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -43,6 +45,15 @@ public interface ExtendedDatabase extends Database {
      * also accepts a row that holds a decimal number, such as {@code -12}, and writes the sum in the same form.
      */
     CompletableFuture<CommitResult> submitTextual(Transaction transaction);
+
+    /**
+     * Returns a future that completes when local reads see everything that was acknowledged at any member before this
+     * call. Unlike a {@linkplain #read read}, it does not wait behind the group's callbacks.
+     *
+     * @param completer completes the future if the call succeeds. It is called on the group's thread, and must not
+     *     block
+     */
+    CompletableFuture<Receipt> catchUp(Executor completer);
 
     /**
      * Gives up a lock of this member whose holder may still be working. The lock is {@linkplain #lock delayed} as if

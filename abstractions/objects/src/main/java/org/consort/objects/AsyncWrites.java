@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -19,9 +20,11 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
+import org.consort.RejectedException;
 import org.consort.database.Key;
 import org.consort.database.Row;
 import org.consort.spi.CallbackFuture;
+import org.consort.spi.ThreadRole;
 
 /**
  * The asynchronous writes of a session. Each table has a queue, and only one {@link WriteBatch} from that queue is in
@@ -40,9 +43,16 @@ final class AsyncWrites {
     /** The memory that a queued write takes in addition to its transaction steps. */
     private static final int WRITE_BYTES = 256;
 
+    /**
+     * How many writes may wait behind an earlier write to their row. Each may take a round trip of its own, so more
+     * would hold up the other rows, and could not finish when the node leaves.
+     */
+    static final int REPEATS_LIMIT = 256;
+
     private static final CompletableFuture<Void> SETTLED = CompletableFuture.completedFuture(null);
 
     private final Semaphore room = new Semaphore(LIMIT_BYTES);
+    private final AtomicInteger repeats = new AtomicInteger();
 
     /** Guards {@link #queues} and {@link #leaveDelay}. */
     private final Lock lock = new ReentrantLock();
@@ -51,6 +61,9 @@ final class AsyncWrites {
     private final Map<QueueId, Deque<Pending<?>>> queues = new HashMap<>();
 
     private Registration leaveDelay = () -> {};
+
+    /** The writes to each table. Changed under the lock, and cleared when no queue exists. */
+    private final Map<String, UnfinishedWrites> byTable = new ConcurrentHashMap<>();
 
     /** For each row with unfinished writes, a future that completes when all of them have their outcomes. */
     private final Map<QueueId, CompletableFuture<Void>> unsettled = new ConcurrentHashMap<>();
@@ -91,6 +104,10 @@ final class AsyncWrites {
             try {
                 if (failure instanceof NotExecutedException refusal) {
                     table.opened().spi().reportRefusal(refusal);
+                } else if (failure instanceof RejectedException rejection) {
+                    table.opened()
+                            .spi()
+                            .reportRefusal(new NotExecutedException(Outcome.Reason.REFUSED, rejection.detail()));
                 }
             } catch (NotExecutedException bundleHasStopped) {
                 // The stop of a bundle with unfinished writes has been logged already.
@@ -123,15 +140,24 @@ final class AsyncWrites {
     }
 
     private static <T> CompletableFuture<T> busy() {
-        return CallbackFuture.failed(new NotExecutedException(
-                Outcome.Reason.BUSY,
-                "the unfinished asynchronous writes of this node take " + (LIMIT_BYTES >> 20) + " MiB"));
+        return CallbackFuture.failed(
+                new NotExecutedException(Outcome.Reason.BUSY, "this node has too many unfinished asynchronous writes"));
     }
 
     /** Queues a write and returns its future, or returns empty if there is no room. */
     private <T> Optional<CompletableFuture<T>> tryAdd(Pending<T> pending) {
-        if (!room.tryAcquire(pending.bytes())) {
+        boolean isRepeat = !pending.write().isAddition() && unsettled.containsKey(pending.rowQueue());
+        // A caller that can't wait would lose its write, so only the memory limits it.
+        boolean mustWait = isRepeat
+                && repeats.get() >= REPEATS_LIMIT
+                && ThreadRole.mayWait()
+                && !pending.table().opened().equals(pending.table().session().group());
+        if (mustWait || !room.tryAcquire(pending.bytes())) {
             return Optional.empty();
+        }
+        if (isRepeat) {
+            repeats.incrementAndGet();
+            pending.settled().thenRun(repeats::decrementAndGet);
         }
         track(pending);
         add(new QueueId(pending.table().name(), Optional.empty()), pending);
@@ -143,7 +169,7 @@ final class AsyncWrites {
         QueueId row = pending.rowQueue();
         CompletableFuture<Void> all = unsettled.merge(row, pending.settled(), CompletableFuture::allOf);
         all.thenRun(() -> unsettled.remove(row, all));
-        WriteSet.ofThread().add(pending.settled());
+        UnfinishedWrites.ofThread().add(pending.settled());
         pending.write().fence().grants().forEach(grant -> grant.hold().writes().add(pending.settled()));
     }
 
@@ -154,12 +180,8 @@ final class AsyncWrites {
 
     /** Like {@link #settled(String, Key)}, for all rows of a table. */
     CompletableFuture<Void> settled(String table) {
-        return unsettled.isEmpty()
-                ? SETTLED
-                : CompletableFuture.allOf(unsettled.entrySet().stream()
-                        .filter(row -> row.getKey().table().equals(table))
-                        .map(Map.Entry::getValue)
-                        .toArray(CompletableFuture<?>[]::new));
+        UnfinishedWrites writes = byTable.get(table);
+        return writes == null ? SETTLED : writes.settled();
     }
 
     private void add(QueueId id, Pending<?> pending) {
@@ -167,6 +189,10 @@ final class AsyncWrites {
         try {
             if (queues.isEmpty()) {
                 leaveDelay = delayLeave(pending.table().session().group());
+            }
+            if (id.row().isEmpty()) {
+                byTable.computeIfAbsent(id.table(), name -> new UnfinishedWrites())
+                        .add(pending.settled());
             }
             boolean isIdle = !queues.containsKey(id);
             queues.computeIfAbsent(id, same -> new ArrayDeque<>()).add(pending);
@@ -218,6 +244,7 @@ final class AsyncWrites {
                     Optional.ofNullable(queues.remove(id)).filter(queue -> !queue.isEmpty());
             writes.ifPresent(taken -> queues.put(id, new ArrayDeque<>()));
             if (queues.isEmpty()) {
+                byTable.clear();
                 leaveDelay.close();
             }
             return writes;

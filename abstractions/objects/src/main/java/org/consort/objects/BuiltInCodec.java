@@ -14,12 +14,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.function.Function;
 import org.consort.Group;
 import org.consort.Registration;
 import org.consort.internal.Utf8;
 import org.consort.models.encoding.PlainEncoding;
+import org.consort.models.encoding.UnknownParts;
 import org.consort.spi.replication.TypeArguments;
 import org.consort.spi.replication.ValueEncoding;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The built-in codec of a type; see {@link Codec#of(Class)}.
@@ -95,13 +98,16 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
     }
 
     /**
-     * Encodes a value that replaces a stored one, and keeps the stored components that this release does not know.
+     * Replaces a stored value with the result of a function, and keeps the stored components that this release does not
+     * know. Returns null if the function does.
      *
      * @param stored bytes that {@link #decode} accepts
      */
-    byte[] encodeOver(byte[] stored, T value) {
+    byte @Nullable [] update(byte[] stored, Function<T, @Nullable T> function) {
         try {
-            return hasHeader() ? encoding.rewrite(stored, type.cast(value), generic) : encode(value);
+            UnknownParts old = encoding.readForUpdate(stored, generic);
+            T value = function.apply(type.cast(requireNonNull(old.value())));
+            return value == null ? null : old.replaceWith(type.cast(value));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

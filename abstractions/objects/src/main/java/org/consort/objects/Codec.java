@@ -31,7 +31,7 @@ public interface Codec<T> {
      * enums implement it. The bytes never name a class to load.
      *
      * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored, and
-     * survive a map's {@code compute}, {@code merge} and {@code replace}. Those throw if they would change a record
+     * survive a map's {@code compute}, {@code merge} and {@code replace}. Those throw if they would replace a record
      * within the value that has unknown components. Missing ones are empty if they are optionals, lists, sets, maps or
      * arrays, and otherwise zero or null. Decoding throws {@link IllegalArgumentException}, which names the record, if
      * the type of a component has changed or no component is left. It also throws for a value of another type, such as

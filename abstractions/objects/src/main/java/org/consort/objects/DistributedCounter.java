@@ -92,7 +92,7 @@ public final class DistributedCounter {
             // A fence must not refuse the increments of other threads.
             return addAndGet(1);
         }
-        table.awaitWrites(key);
+        table.awaitWritesBefore(key);
         Batch batch = requireNonNull(open.get());
         long position = batch.size().incrementAndGet();
         while (position < 0) {
@@ -167,7 +167,7 @@ public final class DistributedCounter {
 
     /** Sets the value if the current value equals {@code expected}. Returns true if the value was set. */
     public boolean compareAndSet(long expected, long value) {
-        table.awaitWrites(key);
+        table.awaitWritesBefore(key);
         // Adding 0 first creates the row if it does not exist, so that the comparison sees the value 0.
         return table.tryCommit(
                 Transaction.builder()
@@ -183,7 +183,7 @@ public final class DistributedCounter {
     }
 
     private CommitResult commit(Transaction.Builder steps) {
-        table.awaitWrites(key);
+        table.awaitWritesBefore(key);
         return table.submit(steps, Deadline.forRequest()).orThrow();
     }
 

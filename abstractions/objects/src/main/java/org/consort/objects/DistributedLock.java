@@ -152,7 +152,7 @@ public final class DistributedLock implements Lock {
      * three quarters of the suspicion timeout, the release continues in the background.
      *
      * @throws LockLostException if this node has detected that the grant was lost before this call. The hold count is
-     *     still decremented
+     *     still decremented. If the thread has lost several locks, only the release of the last one throws
      * @throws IllegalMonitorStateException if this thread has not acquired the lock
      */
     @Override
@@ -164,8 +164,17 @@ public final class DistributedLock implements Lock {
             HELD.get().remove(id);
             held.fence().close();
             held.grant().hold().release();
+            if (held.grant().hold().loss().isPresent() && hasLostAnother()) {
+                // An exception would skip the next unlock in the same finally block. That one reports the loss.
+                return;
+            }
         }
         throwIfLost(held.grant());
+    }
+
+    private static boolean hasLostAnother() {
+        return HELD.get().values().stream()
+                .anyMatch(other -> other.grant().hold().loss().isPresent());
     }
 
     /**

@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.Outcome;
@@ -44,10 +45,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear} and asynchronous writes
  * share entries. {@code compute} and {@code merge} call their function on the caller's thread. After a conflict, the
- * writers of that key take turns, and the function runs again. The function must not write that key. Bulk operations
- * are not atomic. If the codec can't decode the previous value, {@code put} and {@code remove} throw after they have
- * written. {@code compute}, {@code merge} and {@code replace} keep the components of the previous value that this
- * release {@linkplain Codec#of(Class) does not know}.
+ * writers of that key take turns, and the function runs again. If the function writes that key, that write throws
+ * {@link IllegalStateException}. Bulk operations are not atomic. If the codec can't decode the previous value,
+ * {@code put} and {@code remove} throw after they have written. {@code compute}, {@code merge} and {@code replace} keep
+ * the components of the previous value that this release {@linkplain Codec#of(Class) does not know}.
  *
  * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
  * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is
@@ -241,7 +242,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                 encoding.checkKeyType(row);
             }
             byte[] value = encoding.bytes(entry.getValue());
-            table.awaitWrites(row);
+            table.awaitWritesBefore(row);
             return new WriteBatch.Write(row, put(Transaction.builder(), row, value), value.length);
         });
     }
@@ -303,7 +304,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         turns(row).update(old -> {
             previous.set(encoding.valueOrNull(old));
             Transaction.Builder unchanged = ifUnchanged(row, old);
-            return old.isEmpty() ? unchanged : put(unchanged, row, encoding.bytesOver(Table.bytes(old.get()), value));
+            return old.isEmpty() ? unchanged : put(unchanged, row, encoding.replaced(Table.bytes(old.get()), value));
         });
         return previous.get();
     }
@@ -312,7 +313,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     public boolean replace(K key, V oldValue, V newValue) {
         Key row = encoding.key(key);
         requireNonNull(newValue, "value");
-        return writeIfValue(row, oldValue, (steps, stored) -> put(steps, row, encoding.bytesOver(stored, newValue)));
+        return writeIfValue(row, oldValue, (steps, stored) -> put(steps, row, encoding.replaced(stored, newValue)));
     }
 
     @Override
@@ -347,15 +348,19 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         Key row = encoding.key(key);
         AtomicReference<@Nullable V> result = new AtomicReference<>();
         turns(row).update(old -> {
-            V value = function.apply(key, encoding.valueOrNull(old));
-            result.set(value);
             Transaction.Builder unchanged = ifUnchanged(row, old);
-            if (value == null) {
-                return unchanged.delete(table.name(), row);
-            } else if (old.isEmpty()) {
-                return put(unchanged, row, encoding.bytes(value));
+            Function<@Nullable V, @Nullable V> call = before -> {
+                result.set(function.apply(key, before));
+                return result.get();
+            };
+            if (old.isEmpty()) {
+                V value = call.apply(null);
+                return value == null ? unchanged : put(unchanged, row, encoding.bytes(value));
             }
-            byte[] bytes = encoding.bytesOver(Table.bytes(old.get()), value);
+            byte[] bytes = encoding.updated(Table.bytes(old.get()), encoding.value(old.get()), call::apply);
+            if (bytes == null) {
+                return unchanged.delete(table.name(), row);
+            }
             // Unlike a put, an update keeps the row's time to live.
             return timeToLive.isEmpty()
                     ? unchanged.update(table.name(), row, Optional.of(bytes), OptionalLong.empty())
@@ -431,8 +436,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     private Turns turns(Key row) {
         encoding.checkKeyType(row);
-        table.awaitWrites(row);
-        return new Turns(table, row);
+        Turns turns = new Turns(table, row);
+        turns.refuseRecursion();
+        table.awaitWritesBefore(row);
+        return turns;
     }
 
     // Views

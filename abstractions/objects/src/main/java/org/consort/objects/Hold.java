@@ -47,7 +47,7 @@ final class Hold {
      */
     private final CompletableFuture<Void> releaseSent = new CompletableFuture<>();
 
-    private final WriteSet writes = new WriteSet();
+    private final UnfinishedWrites writes = new UnfinishedWrites();
     private final Queue<CompletableFuture<Void>> listenerCalls = new ConcurrentLinkedQueue<>();
 
     Hold(Grant.Target target, MemberId member, LockHandle handle) {
@@ -83,7 +83,7 @@ final class Hold {
      */
     private void nodeLeaves(Duration limit) {
         if (target.belongsToThread() && !acquirer.isAlive()) {
-            revoke().thenCompose(told -> giveUp());
+            writes.settled().thenCompose(written -> revoke()).thenCompose(told -> giveUp());
         } else {
             Threads.schedule(limit.toNanos() / 4 * 3, () -> revoke());
         }
@@ -168,14 +168,21 @@ final class Hold {
     }
 
     /** Returns the asynchronous writes that this hold fences. */
-    WriteSet writes() {
+    UnfinishedWrites writes() {
         return writes;
     }
 
-    /** Releases the hold once the asynchronous writes that it may guard have their outcomes, or it is lost. */
+    /** Returns a future that completes when the asynchronous writes that the hold may guard are over, or it is lost. */
+    CompletableFuture<?> written() {
+        return CompletableFuture.anyOf(
+                CompletableFuture.allOf(
+                        writes.settled(), UnfinishedWrites.ofThread().settled()),
+                end);
+    }
+
+    /** Releases the hold once it is {@link #written}. */
     void release() {
-        CompletableFuture<?> written = CompletableFuture.anyOf(
-                CompletableFuture.allOf(writes.settled(), WriteSet.ofThread().settled()), end);
+        CompletableFuture<?> written = written();
         if (written.isDone() || ThreadRole.mayWait()) {
             Blocking.join(written);
             releaseNow();

@@ -211,6 +211,7 @@ public final class LeaderElection {
                 }
                 LOG.debug("election={} the task of a former leader has ended", key, e);
             } finally {
+                Blocking.join(grant.hold().written());
                 // If the node is leaving, run the onLost listeners before the release. A task that has returned may
                 // have started work that only such a listener stops.
                 leaveLimit.ifPresent(

@@ -33,6 +33,8 @@ final class ListenerPool {
     static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MAX_THREADS);
     /** Sends asynchronous writes. It runs no listeners, because listeners may wait for the writes. */
     static final ListenerPool WRITERS = new ListenerPool("consort-objects-writer", THREADS);
+    /** Wakes the threads that wait for a read, which must not depend on the application's callbacks. */
+    static final ListenerPool READERS = new ListenerPool("consort-objects-reader", THREADS);
     /** Completes the futures of asynchronous writes, and so runs their stages. */
     static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
 

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.consort.PlainText;
 import org.consort.database.Key;
@@ -73,13 +74,23 @@ final class MapEncoding<K, V> {
         return values.encode((V) requireNonNull(value, "value"));
     }
 
-    byte[] bytesOver(byte[] stored, V value) {
-        try {
-            return values instanceof BuiltInCodec<V> builtIn ? builtIn.encodeOver(stored, value) : bytes(value);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(
-                    "the write to table '" + table.name() + "' is refused: " + e.getMessage(), e);
+    /**
+     * Returns the bytes that replace a stored value, or null if the function returns null. They keep the components
+     * that this release does not know.
+     *
+     * @param known the stored value, which shows that it can be decoded
+     */
+    byte @Nullable [] updated(byte[] stored, V known, Function<V, @Nullable V> function) {
+        if (values instanceof BuiltInCodec<V> builtIn && builtIn.hasHeader()) {
+            return builtIn.update(stored, function);
         }
+        V value = function.apply(known);
+        return value == null ? null : bytes(value);
+    }
+
+    /** Like {@link #updated}, for a value that does not depend on the stored one. */
+    byte[] replaced(byte[] stored, V value) {
+        return requireNonNull(updated(stored, value, old -> value));
     }
 
     V value(Row row) {

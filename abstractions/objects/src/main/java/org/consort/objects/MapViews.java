@@ -1,5 +1,7 @@
 package org.consort.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import java.util.AbstractCollection;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.AbstractSet;
@@ -183,7 +185,8 @@ final class MapViews<K, V> {
 
         @Override
         public V setValue(V value) {
-            map.put(getKey(), value);
+            requireNonNull(value, "value");
+            map.compute(getKey(), (key, old) -> value);
             return super.setValue(value);
         }
     }

@@ -52,8 +52,7 @@ final class Session {
     private Session(Group group) {
         this.group = group;
         this.database = ExtendedDatabase.of(group.get(Database.class));
-        // This is the cheapest linearizable query, because no lock has that number.
-        this.readPoints = new ReadPoints<>(() -> database.lockInfo(0));
+        this.readPoints = new ReadPoints<>(() -> database.catchUp(ListenerPool.READERS::execute));
         this.lockQueues = new LockQueues(this::members);
         this.lease = new MembershipLease(this, group);
     }

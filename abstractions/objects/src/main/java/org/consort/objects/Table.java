@@ -150,14 +150,25 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
 
     /** Waits for the calling thread's asynchronous writes, before a write that may signal that they are done. */
     void awaitOwnWrites() {
-        awaitWrites(WriteSet.ofThread().settled());
+        awaitWrites(UnfinishedWrites.ofThread().settled());
+    }
+
+    /**
+     * Waits for the asynchronous writes that must precede a blocking write of a row. In an update function, the
+     * thread's writes to other rows are left out, because they may be waiting for a turn.
+     */
+    void awaitWritesBefore(Key key) {
+        awaitWrites(key);
+        if (!Turns.isUpdating()) {
+            awaitOwnWrites();
+        }
     }
 
     /** Waits for this node's asynchronous writes to a row. */
     void awaitWrites(Key key) {
         awaitWrites(
                 Turns.isHeld()
-                        ? WriteSet.ofThread().settled()
+                        ? UnfinishedWrites.ofThread().settled()
                         : session.asyncWrites().settled(name, key));
     }
 
@@ -168,7 +179,7 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
     private void awaitWrites() {
         awaitWrites(
                 Turns.isHeld()
-                        ? WriteSet.ofThread().settled()
+                        ? UnfinishedWrites.ofThread().settled()
                         : session.asyncWrites().settled(name));
     }
 
@@ -268,7 +279,9 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
      */
     static <T> Outcome<T> notExecuted(Outcome<?> failure) {
         if (failure instanceof Outcome.Unknown<?> unknown) {
-            return new Outcome.NotExecuted<>(Outcome.Reason.BLOCKED, unknown.detail());
+            return new Outcome.NotExecuted<>(
+                    Outcome.Reason.BLOCKED,
+                    "the call had no effect, because a preparatory request failed (" + unknown.detail() + ")");
         }
         return failure.asFailure();
     }

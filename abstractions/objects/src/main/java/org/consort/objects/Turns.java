@@ -44,6 +44,26 @@ record Turns(Table table, Key key) {
      */
     private static final ThreadLocal<Boolean> HAS_TURN = ThreadLocal.withInitial(() -> false);
 
+    /** The rows whose update functions the current thread is running. */
+    private static final ThreadLocal<List<Turns>> UPDATING = ThreadLocal.withInitial(ArrayList::new);
+
+    /** Returns true if the calling thread is running an update function. */
+    static boolean isUpdating() {
+        return !UPDATING.get().isEmpty();
+    }
+
+    /** Throws if the calling thread is running an update function of this row, which a write would make run forever. */
+    void refuseRecursion() {
+        for (Turns outer : UPDATING.get()) {
+            if (outer.key.equals(key)
+                    && outer.table.name().equals(table.name())
+                    && outer.table.session().equals(table.session())) {
+                throw new IllegalStateException(
+                        "the function of compute or merge has written its own key: return the new value instead");
+            }
+        }
+    }
+
     /** Returns true if the calling thread has a turn. */
     static boolean isHeld() {
         return HAS_TURN.get();
@@ -72,9 +92,14 @@ record Turns(Table table, Key key) {
         Supplier<Transaction.Builder> attempt = () -> {
             Optional<Row> old = table.get(key, Deadline.forRequest());
             long startNanos = System.nanoTime();
-            Transaction.Builder steps = function.apply(old);
-            functionNanos.set(System.nanoTime() - startNanos);
-            return steps;
+            List<Turns> updating = UPDATING.get();
+            updating.add(this);
+            try {
+                return function.apply(old);
+            } finally {
+                updating.remove(updating.size() - 1);
+                functionNanos.set(System.nanoTime() - startNanos);
+            }
         };
         Outcome<CommitResult> outcome = table.submit(first(attempt).ifNoTurn(table.name(), key), Deadline.forRequest());
         boolean mustQueue = outcome.isRejected(DatabaseError.LOCKED) || outcome.isRejected(DatabaseError.CONFLICT);

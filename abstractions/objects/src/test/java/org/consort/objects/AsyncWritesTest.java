@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -196,6 +197,10 @@ class AsyncWritesTest {
                 () -> map.merge("k", 0, Integer::sum),
                 () -> map.values().stream().reduce(0, Integer::sum),
                 () -> {
+                    DistributedCounter.of(group, "ready").set(1);
+                    return map.local().get("k");
+                },
+                () -> {
                     Topic.of(group, "done", String.class).publish("k");
                     return map.local().get("k");
                 });
@@ -237,6 +242,47 @@ class AsyncWritesTest {
         left.join();
 
         assertEquals(Map.of("k", 1), DistributedMap.of(b, "m", String.class, Integer.class));
+    }
+
+    @Test
+    void leaders_writes_take_effect_when_its_node_leaves() {
+        Group b = consort.start("b");
+        consort.awaitView("a", "b");
+        var gate = holdBackWrites();
+        CompletableFuture<Thread> leader = new CompletableFuture<>();
+        LeaderElection.of(group, "e").run(grant -> {
+            map.putAsync("k", 1);
+            leader.complete(Thread.currentThread());
+        });
+        leader.join();
+
+        CompletableFuture<Void> left = group.leave();
+        Await.real(30_000)
+                .until(
+                        "the task has ended",
+                        () -> LeaderElection.of(b, "e").leader().isEmpty());
+        gate.complete(null);
+        left.join();
+
+        assertEquals(Map.of("k", 1), DistributedMap.of(b, "m", String.class, Integer.class));
+    }
+
+    @Test
+    void loop_over_one_key_waits_when_it_is_too_many_round_trips_ahead() {
+        var gate = holdBackWrites();
+        AtomicInteger accepted = new AtomicInteger();
+        var loop = Caller.start(() -> {
+            IntStream.range(0, 2 * AsyncWrites.REPEATS_LIMIT).forEach(i -> {
+                map.putAsync("k", i);
+                accepted.incrementAndGet();
+            });
+            return map.get("k");
+        });
+        Await.real(30_000).until("it waits", () -> loop.thread().getState() == Thread.State.TIMED_WAITING);
+
+        assertEquals(1 + AsyncWrites.REPEATS_LIMIT, accepted.get());
+        gate.complete(null);
+        assertEquals(2 * AsyncWrites.REPEATS_LIMIT - 1, loop.join());
     }
 
     @Test

@@ -63,7 +63,18 @@ class DistributedMapTest {
         assertEquals(new Old(2), old.replace("k", new Old(3)));
         assertTrue(old.replace("k", new Old(3), new Old(4)));
 
-        assertEquals(new Point(4, List.of("kept")), current.get("k"));
+        old.entrySet().forEach(entry -> entry.setValue(new Old(entry.getValue().x() + 1)));
+
+        assertEquals(new Point(5, List.of("kept")), current.get("k"));
+    }
+
+    @Test
+    void compute_function_that_writes_its_own_key_is_refused() {
+        var map = map("a");
+
+        assertThrows(IllegalStateException.class, () -> map.compute("k", (key, old) -> map.put(key, 1L)));
+
+        assertEquals(Map.of(), map);
     }
 
     @Test

@@ -127,6 +127,21 @@ class FencingTest {
     }
 
     @Test
+    void two_lost_locks_can_be_released_in_one_finally_block() {
+        DistributedLock inner = DistributedLock.of(group, "y");
+        lock.lock();
+        inner.lock();
+        takeAway(lock.grant());
+        takeAway(inner.grant());
+        Caller.awaitAt(group, () -> !lock.isHeldByCurrentThread() && !inner.isHeldByCurrentThread());
+
+        inner.unlock();
+        assertThrows(LockLostException.class, lock::unlock);
+
+        assertEquals(0, map.put("k", 1));
+    }
+
+    @Test
     void lock_fences_writes_through_another_node_of_its_group_but_not_to_a_later_group_of_that_name() {
         Map<String, Integer> atB = DistributedMap.of(consort.start("b"), "m", String.class, Integer.class);
         consort.awaitView("a", "b");

@@ -2,14 +2,18 @@ package org.consort.objects;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.Message;
 import org.consort.database.Database;
 import org.consort.junit.ConsortExtension;
 import org.consort.spi.ThreadRole;
@@ -63,6 +67,29 @@ class ReadsTest {
         assertEquals(
                 List.of(-1, false, false, 0, false, false, true, 2L),
                 reads.stream().map(Caller::join).toList());
+    }
+
+    @Test
+    void read_does_not_wait_for_a_listener_of_the_group() {
+        Group a = consort.group("a");
+        map("a").put("k", 1);
+        CompletableFuture<Void> entered = new CompletableFuture<>();
+        CompletableFuture<Void> read = new CompletableFuture<>();
+        a.listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                entered.complete(null);
+                read.join();
+            }
+        });
+        a.submit(ByteBuffer.allocate(1));
+        entered.join();
+
+        try {
+            assertEquals(1, map("a").get("k"));
+        } finally {
+            read.complete(null);
+        }
     }
 
     @Test

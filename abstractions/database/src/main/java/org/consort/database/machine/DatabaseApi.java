@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.consort.Delivery;
@@ -329,6 +330,23 @@ final class DatabaseApi implements ExtendedDatabase {
         checked(key);
         return ValueFuture.of(
                 linearizable(machine -> SnapshotReads.find(machine.state().store(), table, key)));
+    }
+
+    @Override
+    public CompletableFuture<Receipt> catchUp(Executor completer) {
+        Optional<DatabaseStateMachine> at = registry.serving();
+        if (at.isEmpty()) {
+            return ValueFuture.of(notYet());
+        }
+        CompletableFuture<Outcome<Receipt>> reply = at.get().context().future();
+        at.get().context().readPoint(outcome -> {
+            if (outcome.isDone()) {
+                completer.execute(() -> reply.complete(outcome));
+            } else {
+                reply.complete(outcome);
+            }
+        });
+        return ValueFuture.of(reply);
     }
 
     @Override

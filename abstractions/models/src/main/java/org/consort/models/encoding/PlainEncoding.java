@@ -128,15 +128,13 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     /**
-     * Encodes a value that replaces a stored one, and keeps the components of the stored value that the type does not
-     * have. Supported only by an {@link #evolving} encoding.
+     * Reads a value in order to replace it, without losing the components that the type does not have. Supported only
+     * by an {@link #evolving} encoding.
      *
      * @param stored bytes that {@link #read} accepts
-     * @throws IllegalArgumentException if such components belong to a record within the value, and that record may have
-     *     been changed
      */
-    public byte[] rewrite(byte[] stored, Object value, Type type) throws IOException {
-        return UnknownParts.rewrite(shape(type), stored, value);
+    public UnknownParts readForUpdate(byte[] stored, Type type) throws IOException {
+        return UnknownParts.of(shape(type), stored);
     }
 
     private Shape shape(Type type) {

@@ -3,28 +3,23 @@ package org.consort.models.encoding;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Type;
-import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.BitSet;
-import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import org.consort.spi.ByteReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries the parts of a stored value that its reader does not know into the value that replaces it.
+ * A stored value that is being replaced, with the parts that its reader does not know.
  *
- * <p>The outermost record keeps its unknown components. A record within it keeps its stored bytes if the new value
- * contains an equal record, wherever that is. If it does not, the record was removed or changed. A changed record may
- * be another thing altogether, such as a new address, so its unknown components can be neither kept nor dropped.
+ * <p>The outermost record keeps its unknown components. Those of a record within it follow the decoded object, wherever
+ * the new value has it. Equality would not do, because two records may differ only in what the reader can't see. If
+ * that object is gone and a new one of its type has appeared, the new one may be a changed copy, or another thing
+ * altogether, so the components can be neither kept nor dropped. Not thread-safe.
  */
-final class UnknownParts {
+public final class UnknownParts {
 
     /** The shape of a record, or of a value of the fallback encoding. */
     interface Compound extends Shape {
@@ -53,7 +48,7 @@ final class UnknownParts {
             Object value = shape.read(in);
             UnknownParts unknown = in.unknown();
             if (unknown != null && value != null) {
-                unknown.found.add(new Stored(shape, value, start, in.fields.position(), in.isOutermost()));
+                unknown.read(value, new Stored(shape, start, in.fields.position()), in.isOutermost());
             }
             return value;
         }
@@ -64,35 +59,63 @@ final class UnknownParts {
         }
     }
 
-    /** A record in the stored value, and its position there. */
-    private record Stored(Compound shape, Object value, int start, int end, boolean isOutermost) {}
+    /** The position of a record in the stored value. */
+    private record Stored(Compound shape, int start, int end) {}
 
-    /** A record as its reader knows it. */
-    private record Known(Compound shape, ByteBuffer bytes) {}
-
+    private final Shape whole;
     private final byte[] stored;
-    private final List<Stored> found = new ArrayList<>();
-    private final Map<Known, Deque<Stored>> inner = new HashMap<>();
-    private final List<Stored> withUnknownParts = new ArrayList<>();
-    private final Set<Compound> changed = new HashSet<>();
+    private final Map<Object, Stored> inner = new IdentityHashMap<>();
+    private @Nullable Stored outermost;
+    private @Nullable Object decoded;
+    private boolean mayExist;
 
-    /** The positions of the stored bytes that the new value contains. */
-    private final BitSet kept = new BitSet();
+    /** The inner records with unknown components that have not been written yet. */
+    private final Set<Stored> atRisk = new HashSet<>();
 
-    private UnknownParts(byte[] stored) {
+    private final Set<Compound> withNewObjects = new HashSet<>();
+
+    private UnknownParts(Shape whole, byte[] stored) {
+        this.whole = whole;
         this.stored = stored;
     }
 
-    /** See {@link PlainEncoding#rewrite}. */
-    static byte[] rewrite(Shape shape, byte[] stored, Object value) throws IOException {
-        UnknownParts unknown = new UnknownParts(stored);
-        Object old = shape.read(new ValueReader(ByteReader.of(stored), Components.ALL, unknown));
-        if (unknown.found.isEmpty() || Arrays.equals(stored, encode(shape, old, null))) {
-            return encode(shape, value, null);
+    static UnknownParts of(Shape shape, byte[] stored) throws IOException {
+        UnknownParts parts = new UnknownParts(shape, stored);
+        parts.decoded = shape.read(new ValueReader(ByteReader.of(stored), Components.ALL, parts));
+        // The objects are examined now, because the application may modify them.
+        parts.mayExist = (parts.outermost != null || !parts.inner.isEmpty())
+                && !Arrays.equals(stored, encode(shape, parts.decoded, null));
+        if (parts.mayExist) {
+            for (Map.Entry<Object, Stored> each : parts.inner.entrySet()) {
+                byte[] known = encode(each.getValue().shape(), each.getKey(), null);
+                if (!Arrays.equals(known, parts.keep(each.getValue(), known))) {
+                    parts.atRisk.add(each.getValue());
+                }
+            }
         }
-        unknown.index();
-        byte[] written = encode(shape, value, unknown);
-        unknown.checkNoneIsLost();
+        return parts;
+    }
+
+    /** Returns the stored value, as far as the reader knows it. */
+    public @Nullable Object value() {
+        return decoded;
+    }
+
+    /**
+     * Encodes the value that replaces the stored one. May be called once.
+     *
+     * @throws IllegalArgumentException if that would lose unknown components of a record that may have been changed
+     */
+    public byte[] replaceWith(Object value) throws IOException {
+        byte[] written = encode(whole, value, mayExist ? this : null);
+        for (Stored lost : atRisk) {
+            if (withNewObjects.contains(lost.shape())) {
+                throw new IllegalArgumentException(
+                        "the stored value contains a " + lost.shape().typeName()
+                                + " with components that this release does not know, and the change would lose them."
+                                + " Make it in a release that knows them, or discard them with put");
+            }
+        }
         return written;
     }
 
@@ -103,54 +126,26 @@ final class UnknownParts {
         return bytes.toByteArray();
     }
 
-    private byte[] bytesOf(Stored record) {
-        return Arrays.copyOfRange(stored, record.start(), record.end());
+    private byte[] keep(Stored old, byte[] written) {
+        return old.shape().keepUnknown(Arrays.copyOfRange(stored, old.start(), old.end()), written);
     }
 
-    private void index() throws IOException {
-        for (Stored each : found) {
-            if (!each.isOutermost()) {
-                byte[] known = encode(each.shape(), each.value(), null);
-                inner.computeIfAbsent(new Known(each.shape(), ByteBuffer.wrap(known)), same -> new ArrayDeque<>())
-                        .add(each);
-                if (!Arrays.equals(known, each.shape().keepUnknown(bytesOf(each), known))) {
-                    withUnknownParts.add(each);
-                }
-            }
+    private void read(Object value, Stored at, boolean isOutermost) {
+        if (isOutermost) {
+            outermost = at;
+        } else {
+            inner.put(value, at);
         }
     }
 
     private void write(Compound shape, Object value, ValueWriter out) throws IOException {
-        if (out.isOutermost()) {
-            byte[] written = out.encode(shape, value);
-            Stored old = found.get(found.size() - 1);
-            out.raw(
-                    old.isOutermost() && old.shape().equals(shape)
-                            ? shape.keepUnknown(bytesOf(old), written)
-                            : written);
-            return;
-        }
-        Deque<Stored> equal = inner.get(new Known(shape, ByteBuffer.wrap(encode(shape, value, null))));
-        while (equal != null && !equal.isEmpty()) {
-            Stored same = equal.removeFirst();
-            if (!kept.get(same.start())) {
-                kept.set(same.start(), same.end());
-                out.raw(bytesOf(same));
-                return;
-            }
-        }
-        changed.add(shape);
-        shape.write(value, out);
-    }
-
-    private void checkNoneIsLost() {
-        for (Stored each : withUnknownParts) {
-            if (!kept.get(each.start()) && changed.contains(each.shape())) {
-                throw new IllegalArgumentException(
-                        "the stored value contains a " + each.shape().typeName()
-                                + " with components that this release does not know, and the change would lose them."
-                                + " Make it in a release that knows them, or discard them with put");
-            }
+        Stored old = out.isOutermost() ? outermost : inner.get(value);
+        if (old != null && old.shape().equals(shape)) {
+            atRisk.remove(old);
+            out.raw(keep(old, out.encode(shape, value)));
+        } else {
+            withNewObjects.add(shape);
+            shape.write(value, out);
         }
     }
 }

@@ -36,19 +36,9 @@ class UnknownPartsTest {
     private static Object changed(UnaryOperator<OldCart> change) throws IOException {
         ByteArrayOutputStream stored = new ByteArrayOutputStream();
         ENCODING.write(new Cart(List.of(TEA, MORE_TEA, CUP), Set.of(), Map.of("ann", CARD), 99), Cart.class, stored);
-        OldCart old = (OldCart) ENCODING.read(ByteBuffer.wrap(stored.toByteArray()), OldCart.class);
-        byte[] written = ENCODING.rewrite(stored.toByteArray(), change.apply(old), OldCart.class);
+        UnknownParts old = ENCODING.readForUpdate(stored.toByteArray(), OldCart.class);
+        byte[] written = old.replaceWith(change.apply((OldCart) old.value()));
         return ENCODING.read(ByteBuffer.wrap(written), Cart.class);
-    }
-
-    @Test
-    void unchanged_inner_records_keep_their_components_when_others_are_added() throws IOException {
-        assertEquals(
-                new Cart(List.of(TEA, MORE_TEA, CUP, new Item("tea", 0)), Set.of(), Map.of("ann", CARD), 99),
-                changed(cart -> {
-                    cart.open().add(new OldItem("tea"));
-                    return cart;
-                }));
     }
 
     @Test
@@ -62,10 +52,23 @@ class UnknownPartsTest {
     }
 
     @Test
+    void records_that_look_equal_to_the_old_release_keep_their_own_components() throws IOException {
+        assertEquals(
+                new Cart(List.of(MORE_TEA, CUP), Set.of(), Map.of("ann", CARD), 99),
+                changed(cart -> new OldCart(cart.open().subList(1, 3), cart.sent(), cart.gifts())));
+        assertEquals(
+                new Cart(List.of(new Item("tea", 0), TEA, MORE_TEA, CUP), Set.of(), Map.of("ann", CARD), 99),
+                changed(cart -> {
+                    cart.open().add(0, new OldItem("tea"));
+                    return cart;
+                }));
+    }
+
+    @Test
     void change_of_an_inner_record_with_unknown_components_is_refused() {
         var refusal = assertThrows(
                 IllegalArgumentException.class,
-                () -> changed(cart -> new OldCart(cart.open(), cart.sent(), Map.of("ann", new OldItem("letter")))));
+                () -> changed(cart -> new OldCart(cart.open(), cart.sent(), Map.of("ann", new OldItem("cup")))));
 
         assertTrue(refusal.getMessage().contains("OldItem"), refusal.getMessage());
     }
@@ -78,6 +81,8 @@ class UnknownPartsTest {
         ByteArrayOutputStream usual = new ByteArrayOutputStream();
         ENCODING.write(next, Cart.class, usual);
 
-        assertArrayEquals(usual.toByteArray(), ENCODING.rewrite(stored.toByteArray(), next, Cart.class));
+        assertArrayEquals(
+                usual.toByteArray(),
+                ENCODING.readForUpdate(stored.toByteArray(), Cart.class).replaceWith(next));
     }
 }
