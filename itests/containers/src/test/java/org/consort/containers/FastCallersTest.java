@@ -92,6 +92,24 @@ class FastCallersTest {
     }
 
     @Test
+    void node_leaves_after_its_direct_messages() {
+        Group a = consort.group("a");
+        Group b = consort.group("b");
+        b.registerReceiver(message -> receiveSlowly(message.payload()));
+        List<CompletableFuture<Void>> sent = IntStream.range(0, 20)
+                .mapToObj(i -> a.to(b.self()).send(numbered(i)))
+                .toList();
+
+        CompletableFuture<Void> left = a.leave();
+        a.readPoint().join();
+        a.submit(numbered(0)).join();
+        resumed.complete(true);
+
+        sent.forEach(CompletableFuture::join);
+        left.join();
+    }
+
+    @Test
     void loop_of_requests_to_all_members_waits_for_the_slowest() {
         Group a = consort.group("a");
         a.registerReceiver(message -> message.reply(ByteBuffer.allocate(0)));

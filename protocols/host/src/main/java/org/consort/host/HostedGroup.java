@@ -820,7 +820,8 @@ final class HostedGroup
     }
 
     private CompletableFuture<Void> prepareToLeave() {
-        return grace.begin()
+        return grace.begin(local().map(member -> member.direct().settled())
+                        .orElseGet(() -> CompletableFuture.completedFuture(null)))
                 .thenCompose(over -> local().map(member -> departure.begin(member.context(), member.state()))
                         .orElseGet(() -> CompletableFuture.completedFuture(null)));
     }

@@ -37,7 +37,7 @@ public final class LeaveGrace {
                 environment,
                 limit,
                 () -> LOG.warn(
-                        "CONSORT-H118 group={} this node leaves although the application still leads or holds locks after leave.grace.ms={}",
+                        "CONSORT-H118 group={} this node leaves although the application still leads, holds locks or has unfinished calls after leave.grace.ms={}",
                         group,
                         limit.toMillis()));
     }
@@ -84,6 +84,16 @@ public final class LeaveGrace {
             }
         }
         return over;
+    }
+
+    /** Like {@link #begin()}, but the grace period also lasts until the given work is done. */
+    CompletableFuture<Void> begin(CompletableFuture<?> work) {
+        delays.put(work, limit -> {});
+        work.whenComplete((done, failure) -> {
+            delays.remove(work);
+            endIfIdle();
+        });
+        return begin();
     }
 
     private void call(Consumer<Duration> onLeave) {

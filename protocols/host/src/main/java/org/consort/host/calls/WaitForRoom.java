@@ -47,8 +47,11 @@ public final class WaitForRoom implements RefusalPolicy {
     @Override
     public <T> CompletableFuture<T> handle(
             CompletableFuture<T> failed, long timeoutNanos, LongFunction<CompletableFuture<T>> attempt) {
-        Optional<NotExecutedException> refusal = transientRefusal(failed);
+        Optional<NotExecutedException> refusal = refusal(failed);
         if (refusal.isEmpty() || isLeaving.getAsBoolean()) {
+            return failed;
+        } else if (!isTransient(refusal.get())) {
+            log.refused(refusal.get());
             return failed;
         } else if (!ThreadRole.mayWait()) {
             return giveUp(refusal.get(), "A callback can't wait for room: make the call on another thread");
@@ -58,10 +61,10 @@ public final class WaitForRoom implements RefusalPolicy {
     }
 
     /**
-     * Returns the refusal of a call that may be accepted later. A refusal with a cause is final, so that a call that is
-     * built on another call does not wait again after that call has given up.
+     * Returns the refusal of a call, unless it was handled here already. A refusal with a cause is final, so that a
+     * call that is built on another call does not wait again after that call has given up.
      */
-    private static Optional<NotExecutedException> transientRefusal(CompletableFuture<?> call) {
+    private static Optional<NotExecutedException> refusal(CompletableFuture<?> call) {
         if (!call.isCompletedExceptionally()) {
             return Optional.empty();
         }
@@ -70,8 +73,11 @@ public final class WaitForRoom implements RefusalPolicy {
                 .map(thrown -> thrown instanceof CompletionException ? thrown.getCause() : thrown)
                 .filter(NotExecutedException.class::isInstance)
                 .map(NotExecutedException.class::cast)
-                .filter(refusal -> refusal.getCause() == null)
-                .filter(refusal -> refusal.reason() == Reason.BUSY || refusal.reason() == Reason.NOT_A_MEMBER);
+                .filter(refusal -> refusal.getCause() == null);
+    }
+
+    private static boolean isTransient(NotExecutedException refusal) {
+        return refusal.reason() == Reason.BUSY || refusal.reason() == Reason.NOT_A_MEMBER;
     }
 
     private <T> CompletableFuture<T> giveUp(NotExecutedException refusal, String why) {
@@ -97,8 +103,9 @@ public final class WaitForRoom implements RefusalPolicy {
             try {
                 while (awaitNextAttempt(place)) {
                     CompletableFuture<T> result = attempt.apply(Math.max(1, timeoutNanos - waitedNanos()));
-                    Optional<NotExecutedException> again = transientRefusal(result);
-                    if (again.isEmpty()) {
+                    Optional<NotExecutedException> again = refusal(result);
+                    if (again.filter(WaitForRoom::isTransient).isEmpty()) {
+                        again.ifPresent(log::refused);
                         return result;
                     }
                     refusal = again.get();

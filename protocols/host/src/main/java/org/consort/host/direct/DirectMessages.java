@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
@@ -90,6 +91,12 @@ public final class DirectMessages implements MembershipListener {
     /** Returns the session with each member of the view, or an empty map while this member is not in the view. */
     Map<MemberId, PeerSession> sessions() {
         return sessions;
+    }
+
+    /** Returns a future that completes when all one-way messages that were sent so far have their outcomes. */
+    public CompletableFuture<Void> settled() {
+        return CompletableFuture.allOf(
+                sessions.values().stream().map(PeerSession::settled).toArray(CompletableFuture<?>[]::new));
     }
 
     long now() {

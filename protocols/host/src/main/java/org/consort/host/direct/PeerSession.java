@@ -23,6 +23,7 @@ import org.consort.Outcome;
 import org.consort.Outcome.Reason;
 import org.consort.OutcomeUnknownException;
 import org.consort.RejectedException;
+import org.consort.host.base.metrics.GroupCounters.Count;
 import org.consort.host.direct.RecordReader.Received;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.submission.SlabPool;
@@ -86,6 +87,7 @@ final class PeerSession implements ReceivedMessage.Answers {
 
     // These fields are written under this object's lock.
     private volatile long lastId;
+    private volatile CompletableFuture<Void> lastMessage = CompletableFuture.completedFuture(null);
     private long replyBytes;
     private volatile long pausedUntilAcknowledged;
     private Outcome.@Nullable NotExecuted<?> closed;
@@ -126,10 +128,16 @@ final class PeerSession implements ReceivedMessage.Answers {
                         new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("message", payload.remaining())));
             }
             messages.add(call);
+            lastMessage = call.future;
             buffer.publish();
         }
         shared.wake().run();
         return call.future;
+    }
+
+    /** Returns a future that completes when all messages that were sent so far have their outcomes. */
+    CompletableFuture<Void> settled() {
+        return lastMessage.exceptionally(failure -> null);
     }
 
     CompletableFuture<ByteBuffer> ask(byte[] subject, ByteBuffer payload, long deadlineNanos) {
@@ -343,11 +351,22 @@ final class PeerSession implements ReceivedMessage.Answers {
             List<PendingCall<?>> open = new ArrayList<>(messages);
             open.addAll(requests.values());
             open.sort(Comparator.comparingLong(call -> call.id));
+            int unfinished = messages.size();
             messages.clear();
             ConsortException no = notSent.exception();
             ConsortException unknown = new OutcomeUnknownException(
                     "the message to " + peer + " was sent, but there is no answer: " + notSent.detail());
             open.forEach(call -> call.future.completeExceptionally(call.end > sent ? no : unknown));
+            if (unfinished > 0) {
+                context.counters().add(Count.CALLS_REFUSED, unfinished);
+                LOG.warn(
+                        "CONSORT-H131 group={} {} direct messages to {} may be lost unless their callers check the"
+                                + " futures: {}",
+                        context.name(),
+                        unfinished,
+                        peer,
+                        notSent.detail());
+            }
         });
     }
 
