@@ -124,7 +124,7 @@ class AbsenceTest {
                 Group.class,
                 (self, method, arguments) -> method.getName().equals("get") && arguments[0] == Database.class
                         ? forgetful
-                        : method.invoke(consort.group("a"), arguments));
+                        : method.getName().equals("nonBlocking") ? self : method.invoke(consort.group("a"), arguments));
         schedulers.put("a", new GroupScheduler(group, folder.resolve("a"), Set::of, TestMembers.slots(1)));
         Scheduler scheduler = open("c", 0, Duration.ofHours(1));
 
