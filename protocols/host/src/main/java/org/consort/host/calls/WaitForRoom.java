@@ -51,7 +51,7 @@ public final class WaitForRoom implements RefusalPolicy {
         if (refusal.isEmpty() || isLeaving.getAsBoolean()) {
             return failed;
         } else if (!isTransient(refusal.get())) {
-            log.refused(refusal.get());
+            report(refusal.get());
             return failed;
         } else if (!ThreadRole.mayWait()) {
             return giveUp(refusal.get(), "A callback can't wait for room: make the call on another thread");
@@ -74,6 +74,13 @@ public final class WaitForRoom implements RefusalPolicy {
                 .filter(NotExecutedException.class::isInstance)
                 .map(NotExecutedException.class::cast)
                 .filter(refusal -> refusal.getCause() == null);
+    }
+
+    private void report(NotExecutedException refusal) {
+        // This reason is the group's answer, which may arrive at any time. The code that waits for it reports it.
+        if (refusal.reason() != Reason.REFUSED) {
+            log.refused(refusal);
+        }
     }
 
     private static boolean isTransient(NotExecutedException refusal) {
@@ -105,7 +112,7 @@ public final class WaitForRoom implements RefusalPolicy {
                     CompletableFuture<T> result = attempt.apply(Math.max(1, timeoutNanos - waitedNanos()));
                     Optional<NotExecutedException> again = refusal(result);
                     if (again.filter(WaitForRoom::isTransient).isEmpty()) {
-                        again.ifPresent(log::refused);
+                        again.ifPresent(WaitForRoom.this::report);
                         return result;
                     }
                     refusal = again.get();
