@@ -1328,6 +1328,17 @@ paths:
                 properties:
                   deployments: { type: array, items: { $ref: "#/components/schemas/Deployment" } }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/health:
+    get:
+      operationId: getHealth
+      summary: List this node's problems. The status is 200 even if the node is not healthy
+      responses:
+        "200":
+          description: The problems, the most severe one first, and what follows from them
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/Health" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/modules:
     get:
       operationId: listModules
@@ -1567,6 +1578,25 @@ components:
         application/problem+json:
           schema: { $ref: "#/components/schemas/Problem" }
   schemas:
+    Health:
+      type: object
+      required: [live, ready, healthy, problems]
+      additionalProperties: false
+      properties:
+        live: { type: boolean }
+        ready: { type: boolean }
+        healthy: { type: boolean }
+        problems:
+          type: array
+          items:
+            type: object
+            required: [code, subject, severity, message]
+            additionalProperties: false
+            properties:
+              code: { type: string }
+              subject: { type: string, description: "The group, file, bundle or component" }
+              severity: { type: string, enum: [NOT_LIVE, NOT_READY, DEGRADED, NOTICE] }
+              message: { type: string }
     Group:
       type: object
       required: [name, state, why, healthy, failureTolerance, conditions, rescueFiles, self, incarnation, epoch, stack, security]

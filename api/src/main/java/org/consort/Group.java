@@ -140,6 +140,16 @@ public interface Group extends Messenger {
             /** {@code security.transition} is set, so this node accepts links below its security level. */
             SECURITY_TRANSITION;
 
+            /** Returns what a condition of this kind means for the node's {@link Health}. */
+            @Provisional
+            public Health.Severity severity() {
+                return switch (this) {
+                    case UNAVAILABLE, PROTOCOL_FAILED, MODEL_FAILED, MODEL_MISSING, MODEL_STARTING, NOT_VOTING ->
+                        Health.Severity.NOT_READY;
+                    default -> Health.Severity.DEGRADED;
+                };
+            }
+
             /** Returns true if a model may raise a condition of this kind. Only the host raises the other kinds. */
             public boolean isRaisedByModels() {
                 return this == MODEL_FAILED
@@ -305,12 +315,12 @@ public interface Group extends Messenger {
          * missing voter}. A ready node may still have warnings.
          */
         public boolean isReady() {
-            return state == State.ACTIVE && areModelsReady() && !has(Condition.Kind.NOT_VOTING);
+            return Health.of("", this).isReady();
         }
 
         /** Returns true if this node is active and has no conditions to report. */
         public boolean isHealthy() {
-            return state == State.ACTIVE && conditions.isEmpty();
+            return Health.of("", this).isHealthy();
         }
 
         /**

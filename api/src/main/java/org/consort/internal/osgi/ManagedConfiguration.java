@@ -1,5 +1,6 @@
 package org.consort.internal.osgi;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -10,6 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import org.consort.Health.Problem;
+import org.consort.Health.Severity;
 import org.consort.internal.Daemons;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
@@ -23,11 +26,11 @@ import org.osgi.framework.ServiceRegistration;
  *   <li>A version whose file has a {@linkplain ConfigurationText#mistake mistake} never reaches the component.
  *   <li>If a version of the configuration can't be applied, the last good version stays in effect. The failed version
  *       is retried until it succeeds, or another version replaces it.
- *   <li>The reason for a failure is published as a {@link ComponentStatus}. It is never thrown, because Declarative
+ *   <li>The reason for a failure is published as a {@link ProblemSource}. It is never thrown, because Declarative
  *       Services would then drop the component.
  * </ul>
  */
-public final class ManagedConfiguration implements ComponentStatus, AutoCloseable {
+public final class ManagedConfiguration implements ProblemSource, AutoCloseable {
 
     private static final long MAX_RETRY_SECONDS = 8;
 
@@ -62,12 +65,12 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
 
     private final BundleContext context;
     private final Target target;
-    private final Consumer<Report> log;
+    private final Consumer<Problem> log;
     private final Lock lock = new ReentrantLock();
     private final AtomicBoolean isQueued = new AtomicBoolean();
     private final ScheduledThreadPoolExecutor retries = new ScheduledThreadPoolExecutor(
             1, task -> Daemons.create(task, "consort-configuration"), new ThreadPoolExecutor.DiscardPolicy());
-    private final ServiceRegistration<ComponentStatus> status;
+    private final ServiceRegistration<ProblemSource> status;
 
     /** The version that Config Admin has delivered last. */
     private volatile Arrival received;
@@ -80,7 +83,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     private Optional<CachedCopy> unconfirmed;
     private Optional<Future<?>> timer = Optional.empty();
     private long retrySeconds = 1;
-    private volatile Optional<Report> report;
+    private volatile Optional<Problem> report;
 
     /**
      * Creates an instance and registers it as a status service. Nothing is applied until {@link #apply} is called.
@@ -89,19 +92,19 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
      * @param log receives each report that differs from the previous report
      */
     public ManagedConfiguration(
-            BundleContext context, Map<String, Object> properties, Target target, Consumer<Report> log) {
+            BundleContext context, Map<String, Object> properties, Target target, Consumer<Problem> log) {
         this.context = context;
         this.target = target;
         this.log = log;
         received = arrival(ConfigurationVersion.of(properties));
         latest = received;
         unconfirmed = CachedCopy.of(context, latest.version);
-        report = Optional.of(describe(Severity.WAITING, "is being applied"));
+        report = Optional.of(describe(ProblemCode.CONFIGURATION_PENDING, "is being applied"));
         retries.setKeepAliveTime(1, TimeUnit.SECONDS);
         retries.allowCoreThreadTimeOut(true);
         retries.setRemoveOnCancelPolicy(true);
         retries.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        status = context.registerService(ComponentStatus.class, this, null);
+        status = context.registerService(ProblemSource.class, this, null);
     }
 
     /** Records the properties as the latest version of the configuration, and applies them on the caller's thread. */
@@ -136,7 +139,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         lock.lock();
         try {
             if (!retries.isShutdown()) {
-                Optional<Report> outcome = attempt();
+                Optional<Problem> outcome = attempt();
                 publish(received.mistake.map(this::refusal).or(() -> outcome));
             }
         } finally {
@@ -196,7 +199,7 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
                 text.flatMap(ConfigurationText::mistake));
     }
 
-    private Optional<Report> attempt() {
+    private Optional<Problem> attempt() {
         try {
             unconfirmed.map(CachedCopy::current).map(this::arrival).ifPresent(current -> {
                 received = current;
@@ -211,12 +214,13 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
             }
             return latest.mistake.isPresent()
                     ? Optional.empty()
-                    : target.apply(latest.version.settings()).map(notice -> describe(Severity.NOTICE, notice));
+                    : target.apply(latest.version.settings())
+                            .map(notice -> describe(ProblemCode.COMPONENT_LIMITED, notice));
         } catch (PostponedException e) {
             return Optional.of(waiting(e));
         } catch (RuntimeException | LinkageError e) {
 
-            return Optional.of(describe(Severity.ERROR, "is not used: " + reason(e)));
+            return Optional.of(describe(ProblemCode.CONFIGURATION_REJECTED, "is not used: " + reason(e)));
         }
     }
 
@@ -234,19 +238,19 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
         unconfirmed = Optional.empty();
     }
 
-    private Report refusal(String mistake) {
-        return describe(Severity.ERROR, mistake);
+    private Problem refusal(String mistake) {
+        return describe(ProblemCode.CONFIGURATION_REJECTED, mistake);
     }
 
-    private Report waiting(PostponedException reason) {
-        return describe(Severity.WAITING, "waits for " + reason.getMessage());
+    private Problem waiting(PostponedException reason) {
+        return describe(ProblemCode.CONFIGURATION_PENDING, "waits for " + reason.getMessage());
     }
 
-    private Report describe(Severity severity, String text) {
-        return new Report(severity, latest.version.source() + " " + text);
+    private Problem describe(ProblemCode code, String text) {
+        return code.of(latest.version.source(), latest.version.source() + " " + text);
     }
 
-    private void publish(Optional<Report> next) {
+    private void publish(Optional<Problem> next) {
         if (!next.equals(report)) {
             next.ifPresent(log);
             report = next;
@@ -261,17 +265,20 @@ public final class ManagedConfiguration implements ComponentStatus, AutoCloseabl
     }
 
     @Override
-    public Optional<Report> report() {
+    public List<Problem> problems() {
         // Look at the file again, because File Install only writes a log message when it rejects a file, and says
         // nothing if a mistake leaves the values as they are.
         Arrival last = received;
-        Optional<Report> known = report;
+        Optional<Problem> known = report;
         boolean isUnread =
                 known.filter(own -> own.severity() != Severity.NOTICE).isEmpty() && last.wasInFile && !last.isInFile();
-        return last.file
+        return last
+                .file
                 .flatMap(ConfigurationFile::mistake)
                 .map(this::refusal)
-                .or(() -> isUnread ? last.file.map(file -> waiting(file.unread())) : known);
+                .or(() -> isUnread ? last.file.map(file -> waiting(file.unread())) : known)
+                .stream()
+                .toList();
     }
 
     /** Unregisters the status service. After this method returns, the target is no longer called. */

@@ -14,6 +14,7 @@ import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -200,12 +201,13 @@ final class EmbeddedContainer implements AutoCloseable {
 
     /** Returns the problems that {@code status} reports. */
     String problems() throws Exception {
-        Object problems = framework
+        Object node = framework
                 .getBundleContext()
-                .getService(find("org.consort.shell.Problems", "").iterator().next());
-        var found = problems.getClass().getDeclaredMethod("found");
-        found.setAccessible(true);
-        return found.invoke(problems).toString();
+                .getService(
+                        find("org.consort.commands.NodeServices", "").iterator().next());
+        Object checks = node.getClass().getMethod("health").invoke(node);
+        Object health = checks.getClass().getMethod("now", Duration.class).invoke(checks, Duration.ofMinutes(1));
+        return health.getClass().getMethod("problems").invoke(health).toString();
     }
 
     /**

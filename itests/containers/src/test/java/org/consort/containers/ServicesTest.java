@@ -39,7 +39,8 @@ class ServicesTest extends ContainerFixture {
         TestHome home = homes.get(1);
         home.configure(NODE, "nmae = a");
         EmbeddedContainer first = embed(home);
-        first.awaitService("org.consort.shell.Problems", "");
+        first.awaitService(
+                "org.consort.internal.osgi.ProblemSource", "(component.name=org.consort.shell.FrameworkProblems)");
         awaitProblem(first, "nmae");
         assertFalse(first.problems().contains("Accepted"), first.problems());
         for (String name : List.of("corrected", "a")) {

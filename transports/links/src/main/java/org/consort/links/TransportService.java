@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.PostponedException;
@@ -298,11 +298,11 @@ public final class TransportService implements AutoCloseable {
         return settings;
     }
 
-    private static void log(ComponentStatus.Report report) {
-        if (report.severity() == ComponentStatus.Severity.ERROR) {
-            LOG.error("CONSORT-T203 {}", report.text());
+    private static void log(Problem report) {
+        if (report.isLasting()) {
+            LOG.error("CONSORT-T203 {}", report.message());
         } else {
-            LOG.info("{}", report.text());
+            LOG.info("{}", report.message());
         }
     }
 }

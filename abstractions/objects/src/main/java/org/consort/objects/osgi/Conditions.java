@@ -11,8 +11,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Health.Problem;
 import org.consort.database.Database;
-import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.hooks.service.ListenerHook;
 import org.osgi.service.component.annotations.Activate;
@@ -30,7 +32,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
  * leadership from a node that has it. Thread-safe.
  */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class Conditions implements ListenerHook, ComponentStatus {
+public final class Conditions implements ListenerHook, ProblemSource {
 
     private static final Pattern TERM = Pattern.compile("\\(osgi\\.condition\\.id=(consort/[^()*]*)\\)");
     private static final Pattern VALID = Pattern.compile("consort/[^/]+/(member|leader/[\\w.-]{1,64})");
@@ -107,22 +109,22 @@ public final class Conditions implements ListenerHook, ComponentStatus {
     }
 
     @Override
-    public Optional<Report> report() {
+    public List<Problem> problems() {
         return Stream.concat(
-                        wanted().map(this::problem), groups.values().stream().map(GroupConditions::report))
-                .flatMap(Optional::stream)
-                .findFirst();
+                        wanted().flatMap(id -> problem(id).stream()),
+                        groups.values().stream().flatMap(group -> group.problems().stream()))
+                .toList();
     }
 
-    private Optional<Report> problem(String id) {
+    private Optional<Problem> problem(String id) {
         if (!VALID.matcher(id).matches()) {
-            return Optional.of(new Report(
-                    Severity.ERROR,
+            return Optional.of(ProblemCode.COMPONENT_FAILED.of(
+                    id,
                     "condition '" + id + "' is invalid: write consort/GROUP/member or consort/GROUP/leader/NAME,"
                             + " where NAME has 1 to 64 letters, digits, '.', '_' or '-'"));
         }
         return groups.keySet().stream().anyMatch(group -> id.startsWith(GroupConditions.id(group, "")))
                 ? Optional.empty()
-                : Optional.of(new Report(Severity.WAITING, "condition '" + id + "' waits for its group"));
+                : Optional.of(ProblemCode.COMPONENT_WAITING.of(id, "condition '" + id + "' waits for its group"));
     }
 }

@@ -1,6 +1,7 @@
 package org.consort.objects.osgi;
 
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,9 +17,11 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.GroupListener;
+import org.consort.Health.Problem;
 import org.consort.Registration;
 import org.consort.internal.Daemons;
-import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
 import org.consort.objects.Grant;
 import org.consort.objects.LeaderElection;
 import org.consort.spi.Blocking;
@@ -31,7 +34,7 @@ import org.osgi.framework.ServiceRegistration;
  * condition, and they may block. Each condition is therefore registered on its own thread, never on a thread of the
  * group. Thread-safe.
  */
-final class GroupConditions implements GroupListener, ComponentStatus {
+final class GroupConditions implements GroupListener, ProblemSource {
 
     private static final String CONDITION = "org.osgi.service.condition.Condition";
 
@@ -65,7 +68,7 @@ final class GroupConditions implements GroupListener, ComponentStatus {
     private final Lock lock = new ReentrantLock();
     private final Map<String, Registration> candidates = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> withdrawals = CompletableFuture.completedFuture(null);
-    private volatile Optional<Report> failure = Optional.empty();
+    private volatile Optional<Problem> failure = Optional.empty();
     private volatile boolean closed;
 
     /**
@@ -137,8 +140,8 @@ final class GroupConditions implements GroupListener, ComponentStatus {
         try {
             candidates.put(election, LeaderElection.of(group, election).run(grant -> lead(election, grant)));
         } catch (RuntimeException e) {
-            failure = Optional.of(new Report(
-                    Severity.ERROR,
+            failure = Optional.of(ProblemCode.COMPONENT_FAILED.of(
+                    group.name(),
                     "condition '" + id(group, "leader/" + election) + "' has no election: " + e.getMessage()));
         }
     }
@@ -183,8 +186,8 @@ final class GroupConditions implements GroupListener, ComponentStatus {
     }
 
     @Override
-    public Optional<Report> report() {
-        return failure;
+    public List<Problem> problems() {
+        return failure.stream().toList();
     }
 
     /** Unregisters the conditions, so that their components stop while they can still use the group. */

@@ -5,12 +5,15 @@ import java.io.InputStream;
 import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ComponentStatus;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -28,7 +31,7 @@ import org.slf4j.Logger;
  * description is older than version 1.5, because Felix SCR then silently ignores the condition property.
  */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class IgnoredConditions implements ComponentStatus {
+public final class IgnoredConditions implements ProblemSource {
 
     private static final Logger LOG = PlainTextLogger.of(IgnoredConditions.class);
     private static final Pattern PROPERTY =
@@ -61,8 +64,11 @@ public final class IgnoredConditions implements ComponentStatus {
     }
 
     @Override
-    public Optional<Report> report() {
-        return problems.getTracked().values().stream().findFirst().map(text -> new Report(Severity.ERROR, text));
+    public List<Problem> problems() {
+        return problems.getTracked().entrySet().stream()
+                .map(each -> ProblemCode.BUNDLE_REJECTED.of(
+                        String.valueOf(each.getKey().getSymbolicName()), each.getValue()))
+                .toList();
     }
 
     private static Optional<String> problem(Bundle bundle) {

@@ -9,9 +9,9 @@ import java.util.Objects;
 import org.consort.Group;
 import org.consort.internal.ClientConnection;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
+import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 @Component(
         service = {},
         immediate = true,
-        property = ComponentStatus.SINGLE_CONFIGURATION,
+        property = ProblemSource.SINGLE_CONFIGURATION,
         configurationPid = EtcdSettings.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = EtcdConfiguration.class)

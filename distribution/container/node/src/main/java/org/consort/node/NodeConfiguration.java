@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.consort.Health.Problem;
 import org.consort.NodeSettings;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ManagedConfiguration;
 import org.jspecify.annotations.Nullable;
 import org.osgi.annotation.bundle.Capability;
@@ -105,11 +105,11 @@ public final class NodeConfiguration {
         return Optional.empty();
     }
 
-    static void log(ComponentStatus.Report report) {
-        if (report.severity() == ComponentStatus.Severity.ERROR) {
-            LOG.error("CONSORT-H701 {}", report.text());
+    static void log(Problem report) {
+        if (report.isLasting()) {
+            LOG.error("CONSORT-H701 {}", report.message());
         } else {
-            LOG.info("{}", report.text());
+            LOG.info("{}", report.message());
         }
     }
 

@@ -6,8 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.consort.Health.Problem;
 import org.consort.internal.osgi.ConfigurationFile;
-import org.consort.shell.Problems.Problem;
+import org.consort.internal.osgi.ProblemCode;
 import org.osgi.framework.BundleContext;
 
 /**
@@ -23,7 +24,8 @@ final class ConfigurationFiles {
         File[] files = etc.toFile()
                 .listFiles((folder, name) -> name.matches("(?i)org\\.consort\\..*\\.(cfg|cfg\\.txt|conf|properties)"));
         if (files == null) {
-            return List.of(new Problem("etc/ can't be read: check its owner and permissions", true));
+            return List.of(ProblemCode.CONFIGURATION_REJECTED.of(
+                    "etc/", "etc/ can't be read: check its owner and permissions"));
         }
         return Stream.of(files)
                 .sorted()
@@ -34,22 +36,23 @@ final class ConfigurationFiles {
     private static Optional<Problem> problem(BundleContext context, File file, List<String> pids) {
         String name = "etc/" + file.getName();
         if (!name.endsWith(".cfg")) {
-            return Optional.of(new Problem(name + " is not read: its name must end with .cfg", true));
+            return Optional.of(
+                    ProblemCode.CONFIGURATION_REJECTED.of(name, name + " is not read: its name must end with .cfg"));
         }
         try {
             Optional<String> mistake =
                     new ConfigurationFile(context, file.toPath()).text().mistake();
             if (mistake.isPresent()) {
-                return Optional.of(new Problem(name + " " + mistake.get(), true));
+                return Optional.of(ProblemCode.CONFIGURATION_REJECTED.of(name, name + " " + mistake.get()));
             }
         } catch (IOException e) {
-            return Optional.of(new Problem(
-                    name + " can't be read: " + e + ". Correct its owner and permissions, then touch it to reload it",
-                    true));
+            return Optional.of(ProblemCode.CONFIGURATION_REJECTED.of(
+                    name,
+                    name + " can't be read: " + e + ". Correct its owner and permissions, then touch it to reload it"));
         }
         return pids.contains(file.getName().replaceFirst("\\.cfg$", "").replaceFirst("-", "~"))
                 ? Optional.empty()
-                : Optional.of(new Problem(
-                        name + " has not been applied yet: if this persists, see the files in log/", false));
+                : Optional.of(ProblemCode.CONFIGURATION_PENDING.of(
+                        name, name + " has not been applied yet: if this persists, see the files in log/"));
     }
 }

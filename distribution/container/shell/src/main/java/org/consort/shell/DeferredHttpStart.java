@@ -5,10 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.consort.Group;
+import org.consort.Health.Problem;
 import org.consort.View;
 import org.consort.commands.NodeServices;
 import org.consort.internal.Daemons;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
 import org.jspecify.annotations.Nullable;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -25,11 +28,11 @@ import org.slf4j.Logger;
  * to form their group.
  */
 @Component(
-        service = DeferredHttpStart.class,
+        service = ProblemSource.class,
         immediate = true,
         configurationPid = DeferredHttpStart.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class DeferredHttpStart {
+public final class DeferredHttpStart implements ProblemSource {
 
     static final String PID = "org.consort.http";
 
@@ -75,17 +78,12 @@ public final class DeferredHttpStart {
         stopped = true;
     }
 
-    /** Whether the deferred bundles have been started. */
-    boolean isOver() {
-        return over;
-    }
-
-    /**
-     * Returns the reason why the deferred bundles could not be started, or empty if they have started or have not been
-     * tried yet.
-     */
-    Optional<String> failure() {
-        return failure;
+    @Override
+    public List<Problem> problems() {
+        return over
+                ? failure.map(why -> ProblemCode.COMPONENT_FAILED.of(PID, PID + ": " + why)).stream()
+                        .toList()
+                : List.of(ProblemCode.COMPONENT_WAITING.of(PID, PID + ": opens when the groups have formed"));
     }
 
     private void startWhenSettled(Runnable lateBundles) {

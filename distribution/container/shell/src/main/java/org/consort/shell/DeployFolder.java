@@ -14,7 +14,10 @@ import java.util.Properties;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Stream;
 import org.apache.felix.fileinstall.ArtifactInstaller;
+import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -30,9 +33,9 @@ import org.slf4j.Logger;
  * reports it.
  */
 @Component(
-        service = {ArtifactInstaller.class, DeployFolder.class},
+        service = {ArtifactInstaller.class, DeployFolder.class, ProblemSource.class},
         configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class DeployFolder implements ArtifactInstaller {
+public final class DeployFolder implements ArtifactInstaller, ProblemSource {
 
     private static final Logger LOG = PlainTextLogger.of(DeployFolder.class);
     private static final String REFERENCE = "reference:";
@@ -71,9 +74,11 @@ public final class DeployFolder implements ArtifactInstaller {
         }
     }
 
-    /** The problems with files in the folder, one sentence for each. */
-    public List<String> problems() {
-        return List.copyOf(problems.values());
+    @Override
+    public List<Problem> problems() {
+        return problems.entrySet().stream()
+                .map(each -> ProblemCode.BUNDLE_INACTIVE.of(each.getKey(), each.getValue()))
+                .toList();
     }
 
     @Override

@@ -72,7 +72,7 @@ public final class FailedParts {
                 for (ComponentConfigurationDTO each : components.getComponentConfigurationDTOs(description)) {
                     if (each.state == ComponentConfigurationDTO.FAILED_ACTIVATION
                             && each.properties.get(Constants.SERVICE_PID) instanceof String pid) {
-                        failed.put(pid, Problems.reason(each.failure));
+                        failed.put(pid, ComponentProblems.reason(each.failure));
                     }
                 }
             }

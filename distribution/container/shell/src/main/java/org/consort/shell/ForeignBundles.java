@@ -4,18 +4,18 @@ import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.List;
 import java.util.Optional;
+import org.consort.Health.Problem;
 import org.consort.commands.AvailableModules;
-import org.consort.commands.Extension;
+import org.consort.internal.osgi.ProblemCode;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
-import org.osgi.framework.wiring.BundleRevision;
 
 /**
- * Finds problems with third-party bundles: a bundle does not resolve, a bundle with an extension is stopped, or a
- * bundle uses an SPI of Consort but registers no service for it.
+ * Finds problems with third-party bundles: a bundle does not resolve, or uses an SPI of Consort but registers no
+ * service for it.
  */
 final class ForeignBundles {
 
@@ -28,21 +28,14 @@ final class ForeignBundles {
         this.context = context;
     }
 
-    List<Problems.Problem> problems() {
-        List<Problems.Problem> found = new ArrayList<>();
+    List<Problem> problems() {
+        List<Problem> found = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
+            String name = "bundle " + bundle.getSymbolicName();
             if (bundle.getState() == Bundle.INSTALLED && isDue(bundle) && !isOfFeature(bundle)) {
-                found.add(new Problems.Problem(unresolved(bundle), false));
-            } else if (bundle.getState() == Bundle.RESOLVED
-                    && isDue(bundle)
-                    && !isOfFeature(bundle)
-                    && hasExtension(bundle)) {
-                found.add(new Problems.Problem(
-                        "bundle " + bundle.getSymbolicName()
-                                + " is stopped, so its commands and health checks are missing: start or uninstall it",
-                        false));
+                found.add(ProblemCode.BUNDLE_INACTIVE.of(name, unresolved(bundle)));
             } else if (bundle.getState() == Bundle.ACTIVE) {
-                missingService(bundle).ifPresent(text -> found.add(new Problems.Problem(text, false)));
+                missingService(bundle).ifPresent(text -> found.add(ProblemCode.BUNDLE_INACTIVE.of(name, text)));
             }
         }
         return found;
@@ -65,14 +58,6 @@ final class ForeignBundles {
                 .adapt(FrameworkStartLevel.class)
                 .getStartLevel();
         return bundle.adapt(BundleStartLevel.class).getStartLevel() <= now;
-    }
-
-    private static boolean hasExtension(Bundle bundle) {
-        BundleRevision revision = bundle.adapt(BundleRevision.class);
-        return revision != null
-                && revision.getDeclaredCapabilities("osgi.service").stream()
-                        .anyMatch(service -> service.getAttributes().get(Constants.OBJECTCLASS) instanceof List<?> types
-                                && types.contains(Extension.class.getName()));
     }
 
     private String unresolved(Bundle bundle) {

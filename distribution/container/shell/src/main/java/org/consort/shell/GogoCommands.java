@@ -8,6 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Hashtable;
 import java.util.List;
@@ -30,6 +31,7 @@ import org.consort.commands.CommandLine;
 import org.consort.commands.CommandRunner;
 import org.consort.commands.LocalEndpoint;
 import org.consort.commands.NodeServices;
+import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -48,18 +50,26 @@ public final class GogoCommands {
     private static final String STATUS = "status [--wait DURATION] [--local] [--json] [--watch]";
     private static final String BACKUP = "backup FILE [--group GROUP]";
 
+    /** Shorter than the time for which the command line waits for an answer. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(8);
+
     private final NodeServices node;
-    private final Problems problems;
     private final BundleContext context;
     private final Map<String, ServiceRegistration<?>> registrations = new ConcurrentHashMap<>();
     private final Registration watch;
 
-    /** Registers the commands, and updates them whenever the node's extensions change. */
+    /**
+     * Registers the commands, and updates them whenever the node's extensions change.
+     *
+     * @param framework delays the commands until {@code status} can tell whether the container has started
+     */
     @Activate
-    public GogoCommands(BundleContext context, @Reference NodeServices node, @Reference Problems problems) {
+    public GogoCommands(
+            BundleContext context,
+            @Reference NodeServices node,
+            @Reference(target = "(component.name=org.consort.shell.FrameworkProblems)") ProblemSource framework) {
         this.context = context;
         this.node = node;
-        this.problems = problems;
         this.watch = node.watchExtensions(this::update);
     }
 
@@ -159,13 +169,11 @@ public final class GogoCommands {
 
     private void status(CommandLine line, PrintStream out) throws InterruptedException {
         line.operands(0);
-        ContainerHealth health = new ContainerHealth(
-                        node::groups,
-                        problems::found,
-                        group -> node.extensions().check(group))
+        StatusCommand health = new StatusCommand(
+                        node::groups, () -> node.health().now(STATUS_TIMEOUT))
                 .local(line.has("--local"))
                 .await(line.startupWait(0), System::nanoTime, out);
-        health.print(out, line.has("--json"), problems.notices());
+        health.print(out, line.has("--json"));
         if (!health.isGood()) {
             throw CommandException.reported(CommandException.ERROR, "the node is not healthy");
         }

@@ -16,6 +16,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
+import org.consort.monitoring.HealthFacts;
 import org.consort.spi.access.Role;
 
 /** The commands and routes for inspecting groups, changing their stacks and voters, and submitting messages. */
@@ -99,6 +100,10 @@ final class GroupHandlers {
     static List<Route> routes() {
         return List.of(
                 Route.get("/v1/groups", GroupHandlers::groups).load(Route.Load.LOCAL),
+                Route.get(
+                        "/v1/health",
+                        request -> ApiResponse.of(
+                                HealthFacts.of(request.node().health().recent()))),
                 Route.get("/v1/modules", request -> ApiResponse.of(AvailableModules.here()))
                         .load(Route.Load.LOCAL),
                 Route.get(

@@ -8,15 +8,21 @@ import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.internal.NameSuggestions;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.OpenGroup;
+import org.consort.internal.osgi.ProblemSource;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.Bundle;
@@ -54,6 +60,28 @@ public final class NodeServices {
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL, policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable ConfigurationAdmin configurations;
+
+    private final List<ProblemSource> sources = new CopyOnWriteArrayList<>();
+    private final NodeHealth health = new NodeHealth(this, sources, this::configuredGroups);
+
+    /** Adds the problems of a component to the node's {@link #health}. */
+    @Provisional
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    public void addProblemSource(ProblemSource source) {
+        sources.add(source);
+    }
+
+    /** Stops asking a component for its problems. */
+    @Provisional
+    public void removeProblemSource(ProblemSource source) {
+        sources.remove(source);
+    }
+
+    /** Returns the node's list of problems. */
+    @Provisional
+    public NodeHealth health() {
+        return health;
+    }
 
     /**
      * Adds a group and starts recording its event history. The history contains no messages, so it costs nothing while
@@ -186,20 +214,33 @@ public final class NodeServices {
     /** Returns the configured settings of a group. */
     Map<String, Object> settings(Group group) {
         Map<String, Object> settings = new TreeMap<>();
+        for (Dictionary<String, Object> properties : groupConfigurations()) {
+            if (group.name().equals(nameIn(properties))) {
+                Collections.list(properties.keys()).forEach(key -> settings.put(key, properties.get(key)));
+            }
+        }
+        settings.keySet().removeIf(Settings::isContainerKey);
+        return settings;
+    }
+
+    private Set<String> configuredGroups() {
+        return groupConfigurations().stream().map(NodeServices::nameIn).collect(Collectors.toSet());
+    }
+
+    private static String nameIn(Dictionary<String, Object> properties) {
+        return String.valueOf(properties.get("name")).trim();
+    }
+
+    private List<Dictionary<String, Object>> groupConfigurations() {
         try {
             ConfigurationAdmin admin = configurations;
             Configuration[] all =
                     admin == null ? null : admin.listConfigurations("(service.factoryPid=org.consort.group)");
-            for (Configuration each : all == null ? new Configuration[0] : all) {
-                Dictionary<String, Object> properties = each.getProperties();
-                if (group.name().equals(String.valueOf(properties.get("name")).trim())) {
-                    Collections.list(properties.keys()).forEach(key -> settings.put(key, properties.get(key)));
-                }
-            }
+            return all == null
+                    ? List.of()
+                    : Stream.of(all).map(Configuration::getProperties).toList();
         } catch (IOException | InvalidSyntaxException e) {
             throw new IllegalStateException("cannot list configurations: " + e.getMessage(), e);
         }
-        settings.keySet().removeIf(Settings::isContainerKey);
-        return settings;
     }
 }

@@ -71,6 +71,7 @@ class AccessMatrixTest {
      * admitted.
      */
     private static final String RULES = """
+            READ      GET /v1/health
             READ      GET /v1/modules
             READ      GET /v1/extensions
             READ      GET /v1/groups

@@ -9,7 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.consort.Health;
 import org.consort.commands.Json;
 
 /** Answers probes: 200 if there are no faults, else 503 with the reasons as JSON. */
@@ -17,22 +18,10 @@ final class HealthPage extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
 
-    private static final long FRESH_NANOS = 500_000_000;
+    private final transient Supplier<Health> health;
 
-    /**
-     * Caches the last result of each probe. Otherwise many concurrent requests would queue behind each other and make a
-     * healthy node appear dead.
-     */
-    private final transient Map<Probe, Result> results = new ConcurrentHashMap<>();
-
-    private final transient MonitoredNode node;
-    private final transient Watchdog watchdog;
-
-    private record Result(List<String> faults, long nanos) {}
-
-    HealthPage(MonitoredNode node, Watchdog watchdog) {
-        this.node = node;
-        this.watchdog = watchdog;
+    HealthPage(Supplier<Health> health) {
+        this.health = health;
     }
 
     @Override
@@ -48,18 +37,9 @@ final class HealthPage extends HttpServlet {
                     List.of("use /health/live, /health/ready or /health/healthy"));
             return;
         }
-        List<String> faults = faults(probe.get());
+        List<String> faults = probe.get().faults(health.get());
         int status = faults.isEmpty() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_SERVICE_UNAVAILABLE;
         send(response, status, (faults.isEmpty() ? "" : "not ") + probe.get().label(), faults);
-    }
-
-    private List<String> faults(Probe of) {
-        return results.compute(
-                        of,
-                        (probe, last) -> last != null && System.nanoTime() - last.nanos() < FRESH_NANOS
-                                ? last
-                                : new Result(probe.faults(node, watchdog), System.nanoTime()))
-                .faults();
     }
 
     private static void send(HttpServletResponse response, int status, String word, List<String> reasons)

@@ -9,6 +9,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import org.consort.Health;
 
 /** Answers Prometheus scrapes, in the format that the scraper requests. */
 final class MetricsPage extends HttpServlet {
@@ -26,7 +27,8 @@ final class MetricsPage extends HttpServlet {
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Optional<MetricSnapshots> all = watchdog.ask(() -> PrometheusMetrics.read(node));
+        Health health = node.health().get();
+        Optional<MetricSnapshots> all = watchdog.ask(() -> PrometheusMetrics.read(node, health));
         if (all.isEmpty()) {
             response.sendError(
                     HttpServletResponse.SC_SERVICE_UNAVAILABLE, "the groups did not report their statistics in time");

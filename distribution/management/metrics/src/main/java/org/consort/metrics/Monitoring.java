@@ -1,23 +1,17 @@
 package org.consort.metrics;
 
 import jakarta.servlet.Servlet;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.consort.commands.NodeServices;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
-import org.osgi.service.cm.Configuration;
-import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -37,16 +31,13 @@ public final class Monitoring {
     private final MonitoredNode node;
     private final Watchdog watchdog = new Watchdog();
     private final BundleContext bundles;
-    private final ConfigurationAdmin configurations;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
     /** Called by Declarative Services. */
     @Activate
-    public Monitoring(
-            BundleContext bundles, @Reference ConfigurationAdmin configurations, @Reference NodeServices services) {
-        this.node = new MonitoredNode(services::extensions, this::configured);
+    public Monitoring(BundleContext bundles, @Reference NodeServices services) {
+        this.node = new MonitoredNode(services::extensions, services.health()::recent);
         this.bundles = bundles;
-        this.configurations = configurations;
     }
 
     /** Starts to monitor a group. */
@@ -90,11 +81,11 @@ public final class Monitoring {
     @Activate
     public void open() {
         register(Servlet.class, new MetricsPage(node, watchdog), Map.of(PATTERN, "/metrics"));
-        register(Servlet.class, new HealthPage(node, watchdog), Map.of(PATTERN, "/health/*"));
+        register(Servlet.class, new HealthPage(node.health()), Map.of(PATTERN, "/health/*"));
         for (Probe probe : Probe.values()) {
             Map<String, Object> names =
                     Map.of(HealthCheck.NAME, "Consort " + probe.label(), HealthCheck.TAGS, probe.label());
-            register(HealthCheck.class, new NodeCheck(probe, node, watchdog), names);
+            register(HealthCheck.class, new NodeCheck(probe, node.health()), names);
         }
     }
 
@@ -107,19 +98,5 @@ public final class Monitoring {
     public void close() {
         registrations.forEach(ServiceRegistration::unregister);
         watchdog.close();
-    }
-
-    /** Returns the names of the groups that are configured for this node. */
-    private Set<String> configured() {
-        try {
-            Configuration[] found = configurations.listConfigurations("(service.factoryPid=org.consort.group)");
-            Set<String> names = new TreeSet<>();
-            for (Configuration each : found == null ? new Configuration[0] : found) {
-                names.add(String.valueOf(each.getProperties().get("name")).trim());
-            }
-            return names;
-        } catch (IOException | InvalidSyntaxException e) {
-            throw new IllegalStateException("the configured groups can't be listed: " + e.getMessage(), e);
-        }
     }
 }

@@ -1,15 +1,17 @@
 package org.consort.metrics;
 
 import java.util.List;
+import java.util.function.Supplier;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
+import org.consort.Health;
 
 /** Adapts a probe to the Apache Felix health check interface. */
-record NodeCheck(Probe probe, MonitoredNode node, Watchdog watchdog) implements HealthCheck {
+record NodeCheck(Probe probe, Supplier<Health> health) implements HealthCheck {
 
     @Override
     public Result execute() {
-        List<String> faults = probe.faults(node, watchdog);
+        List<String> faults = probe.faults(health.get());
         return faults.isEmpty()
                 ? new Result(Result.Status.OK, probe.label())
                 : new Result(worst(), String.join("; ", faults));

@@ -19,8 +19,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.commands.Extension;
 import org.consort.internal.PlainTextLogger;
 import org.consort.monitoring.Metric;
@@ -43,13 +45,15 @@ final class PrometheusMetrics {
                 "consort_group_stack_info",
                 "consort_group_state",
                 "consort_group_condition",
+                "consort_node_health",
+                "consort_node_problems",
                 "consort_http_denied_requests_total"));
         Stream.concat(MetricCatalogue.OF_GROUPS.stream(), MetricCatalogue.OF_TRANSPORTS.stream())
                 .forEach(metric -> names.add(metric.name() + (metric.kind() == Metric.Kind.COUNTER ? "_total" : "")));
         return names;
     }
 
-    static MetricSnapshots read(MonitoredNode node) {
+    static MetricSnapshots read(MonitoredNode node, Health health) {
         List<StatisticsSample> groups =
                 node.groups().stream().map(StatisticsSample::by).toList();
         List<StatisticsSample> transports = node.transports().entrySet().stream()
@@ -61,6 +65,8 @@ final class PrometheusMetrics {
         all.add(stacks(groups));
         all.add(states(groups));
         all.add(conditions(groups));
+        all.add(probes(health));
+        all.add(problems(health));
         all.add(CounterSnapshot.builder()
                 .name("consort_http_denied_requests")
                 .help("HTTP requests denied because of an invalid token, an insufficient role, or a foreign origin.")
@@ -187,6 +193,36 @@ final class PrometheusMetrics {
                         .build());
             }
         }
+        return gauge.build();
+    }
+
+    private static MetricSnapshot probes(Health health) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
+                .name("consort_node_health")
+                .help("1 if the node passes the probe, 0 otherwise.");
+        for (Probe probe : Probe.values()) {
+            gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                    .value(probe.faults(health).isEmpty() ? 1 : 0)
+                    .labels(Labels.of("probe", probe.label()))
+                    .build());
+        }
+        return gauge.build();
+    }
+
+    private static MetricSnapshot problems(Health health) {
+        GaugeSnapshot.Builder gauge = GaugeSnapshot.builder()
+                .name("consort_node_problems")
+                .help("The number of the node's problems with this code and severity.");
+        health.problems().stream()
+                .collect(Collectors.groupingBy(
+                        problem -> Labels.of(
+                                "code", problem.code().toLowerCase(Locale.ROOT),
+                                "severity", problem.severity().name().toLowerCase(Locale.ROOT)),
+                        Collectors.summingDouble(problem -> 1)))
+                .forEach((labels, count) -> gauge.dataPoint(GaugeDataPointSnapshot.builder()
+                        .labels(labels)
+                        .value(count)
+                        .build()));
         return gauge.build();
     }
 }

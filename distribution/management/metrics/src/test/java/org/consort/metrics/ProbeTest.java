@@ -3,9 +3,8 @@ package org.consort.metrics;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,11 +14,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.felix.hc.api.Result;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.Outcome;
 import org.consort.commands.Extension;
 import org.consort.control.Change;
 import org.consort.control.Control;
 import org.consort.control.InlineHandler;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.testkit.transport.Await;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +46,7 @@ class ProbeTest {
     }
 
     private List<String> faults(Probe probe) {
-        return probe.faults(single.watched, single.watchdog);
+        return probe.faults(single.watched.health().get());
     }
 
     @Test
@@ -56,11 +57,11 @@ class ProbeTest {
     }
 
     @Test
-    void readiness_fails_if_a_configured_group_was_left_or_is_not_open() {
+    void readiness_fails_if_a_group_was_left_or_none_is_open() {
         single.group.leave().join();
         assertEquals(List.of("group 'orders' is LEFT"), faults(Probe.READY));
-        single.watched.groups().clear();
-        assertEquals(List.of("group 'orders' is not open"), faults(Probe.READY));
+        single.services.removeGroup(new OpenGroup(single.group));
+        assertEquals(List.of("no group is configured"), faults(Probe.READY));
         assertEquals(Result.Status.TEMPORARILY_UNAVAILABLE, check(Probe.READY));
     }
 
@@ -72,23 +73,20 @@ class ProbeTest {
                 "MODEL_MISSING, false, a model of group 'orders' is being replaced",
                 "MODEL_STARTING, false, a model of group 'orders' is starting",
                 "NOT_VOTING, false, the vote of this node in group 'orders' does not count",
-                "MODEL_DEGRADED, true, group 'orders' is ACTIVE with a warning"
+                "MODEL_DEGRADED, true, group 'orders': model degraded"
             })
     void status_conditions_fail_the_health_and_readiness_probes_but_a_degraded_model_stays_ready(
             Group.Condition.Kind kind, boolean isReady, String fault) {
         Group.Status status =
                 single.group.status().withState(Group.State.ACTIVE, List.of(new Group.Condition(kind, "planted")));
-        InvocationHandler withCondition = (self, method, arguments) ->
-                method.getName().equals("status") ? status : method.invoke(single.group, arguments);
-        single.watched.groups().set(0, (Group)
-                Proxy.newProxyInstance(Group.class.getClassLoader(), new Class<?>[] {Group.class}, withCondition));
+        Health health = Health.of("orders", status);
 
-        assertEquals(isReady ? List.of() : List.of(fault), faults(Probe.READY));
-        assertTrue(faults(Probe.HEALTHY).contains(fault));
+        assertEquals(isReady ? List.of() : List.of(fault), Probe.READY.faults(health));
+        assertEquals(List.of(fault), Probe.HEALTHY.faults(health));
     }
 
     @Test
-    void stuck_group_thread_fails_liveness_without_blocking_the_probes() {
+    void stuck_group_thread_does_not_block_the_probes() {
         CountDownLatch stuck = new CountDownLatch(1);
         CountDownLatch free = new CountDownLatch(1);
         Control control = single.group.get(Control.class);
@@ -104,14 +102,31 @@ class ProbeTest {
         CompletableFuture<?> change = Outcome.of(control.submit(Change.of("stick", "")));
         try {
             assertTrue(await(stuck));
-            AWAIT.until("it is told", () -> faults(Probe.LIVE).toString().contains("has been unresponsive for"));
             assertEquals(List.of(), faults(Probe.READY));
-            assertEquals(Result.Status.CRITICAL, check(Probe.LIVE));
         } finally {
             free.countDown();
         }
         change.join();
-        AWAIT.until("it lives", () -> faults(Probe.LIVE).isEmpty());
+    }
+
+    @Test
+    void thread_that_is_silent_for_too_long_fails_liveness() {
+        Group.Status status = new Group.Status(
+                Group.State.ACTIVE,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(),
+                List.of(),
+                false,
+                List.of(),
+                Duration.ofSeconds(2),
+                Duration.ofSeconds(31));
+
+        Result result = new NodeCheck(Probe.LIVE, () -> Health.of("orders", status)).execute();
+
+        assertEquals(Result.Status.CRITICAL, result.getStatus());
     }
 
     @Test
@@ -122,11 +137,11 @@ class ProbeTest {
             assertTrue(single.watchdog.ask(() -> await(never)).isEmpty());
         }
         never.countDown();
-        AWAIT.until("it is back", () -> faults(Probe.READY).isEmpty());
+        AWAIT.until("it is back", () -> single.watchdog.ask(() -> true).isPresent());
     }
 
     private Result.Status check(Probe probe) {
-        return new NodeCheck(probe, single.watched, single.watchdog).execute().getStatus();
+        return new NodeCheck(probe, single.watched.health()).execute().getStatus();
     }
 
     private static boolean await(CountDownLatch latch) {
@@ -161,16 +176,14 @@ class ProbeTest {
                 return result.get().get();
             }
         });
-        assertEquals(List.of(), Probe.READY.faults(single.watched, single.watchdog));
+        assertEquals(List.of(), faults(Probe.READY));
 
         result.set(() -> Optional.of(new Extension.Fault("the shop is closed", "a secret reason")));
-        assertEquals(List.of("the shop is closed"), Probe.READY.faults(single.watched, single.watchdog));
+        assertEquals(List.of("the shop is closed"), faults(Probe.READY));
 
         result.set(() -> {
             throw new IllegalStateException("a secret reason");
         });
-        assertEquals(
-                List.of("the health check of extension 'shop' has failed in group 'orders'"),
-                Probe.READY.faults(single.watched, single.watchdog));
+        assertEquals(List.of("the health check of extension 'shop' has failed in group 'orders'"), faults(Probe.READY));
     }
 }

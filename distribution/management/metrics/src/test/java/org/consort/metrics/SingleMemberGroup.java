@@ -4,10 +4,10 @@ import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +15,7 @@ import org.consort.Group;
 import org.consort.GroupSettings;
 import org.consort.NodeSettings;
 import org.consort.commands.NodeServices;
+import org.consort.internal.osgi.OpenGroup;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
@@ -22,16 +23,13 @@ import org.consort.spi.transport.TransportFactory;
 /** A group with a single member, in this JVM, and its monitoring. */
 final class SingleMemberGroup implements AutoCloseable {
 
-    private static final long TIMEOUT_MILLIS = 300;
-
     final NodeServices services = new NodeServices();
     final MonitoredNode watched = new MonitoredNode(
             new CopyOnWriteArrayList<>(),
             new ConcurrentHashMap<>(),
             List.of(() -> 7),
             services::extensions,
-            () -> Set.of("orders"),
-            TIMEOUT_MILLIS);
+            () -> services.health().now(Duration.ofMinutes(1)));
     final Watchdog watchdog = new Watchdog();
     final Group group;
     private final org.consort.Node node;
@@ -42,6 +40,7 @@ final class SingleMemberGroup implements AutoCloseable {
         group = node.join(GroupSettings.named("orders").protocol("quorum").with("bootstrap.delay.ms", "0"));
         group.joined().get(60, TimeUnit.SECONDS);
         watched.groups().add(group);
+        services.addGroup(new OpenGroup(group));
         watched.transports().put(idle, "idle");
     }
 
@@ -54,7 +53,9 @@ final class SingleMemberGroup implements AutoCloseable {
     /** Returns what Prometheus would scrape. */
     PrometheusText scrape() throws IOException {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
-        ExpositionFormats.init().findWriter("text/plain").write(text, PrometheusMetrics.read(watched));
+        ExpositionFormats.init()
+                .findWriter("text/plain")
+                .write(text, PrometheusMetrics.read(watched, watched.health().get()));
         return PrometheusText.read(text.toString(StandardCharsets.UTF_8));
     }
 

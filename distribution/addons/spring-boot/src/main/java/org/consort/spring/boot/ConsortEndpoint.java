@@ -15,6 +15,7 @@ import org.consort.OutcomeUnknownException;
 import org.consort.ProtocolStack;
 import org.consort.VoterId;
 import org.consort.internal.TokenFile;
+import org.consort.monitoring.HealthFacts;
 import org.consort.monitoring.Inventory;
 import org.consort.spi.access.Role;
 import org.springframework.boot.actuate.endpoint.Access;
@@ -47,10 +48,10 @@ public class ConsortEndpoint {
         this.groups = groups;
     }
 
-    /** Returns the state of each group, and the names of the available lists. */
+    /** Returns the state of each group, the problems of the node, and the names of the available lists. */
     @ReadOperation
     public Map<String, Object> groups() {
-        return Map.of("groups", groups.details(), "lists", Inventory.LISTS);
+        return Map.of("groups", groups.details(), "health", HealthFacts.of(groups.health()), "lists", Inventory.LISTS);
     }
 
     /**

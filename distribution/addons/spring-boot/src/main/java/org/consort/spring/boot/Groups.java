@@ -5,33 +5,44 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.Member;
+import org.consort.monitoring.HealthFacts;
 
 /** The application's groups, for monitoring. */
 record Groups(List<Group> all) {
 
-    /**
-     * Returns the health status of the least healthy group. The status is meant for a readiness probe, so it stays UP
-     * once a node has received the group's data, even if the group blocks: all instances block together, and would
-     * otherwise take the whole application out of service. An instance is out of service while a part of a model has
-     * failed, is starting or is missing, or while the group runs without this instance's vote, so that a rolling
-     * deployment stops at that instance.
-     */
-    String status() {
-        if (all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {
-            return "DOWN";
-        }
-        return all.stream().map(Group::status).allMatch(Groups::isInService) ? "UP" : "OUT_OF_SERVICE";
+    Health health() {
+        return Health.of(all);
     }
 
-    private static boolean isInService(Group.Status status) {
-        if (status.state() == Group.State.ACTIVE) {
-            return status.isReady();
+    /**
+     * Returns the status for the application's readiness probe: out of service while the node is not
+     * {@linkplain Health#isReady ready}, unless all instances share the problem. It is DOWN if a group was left, or the
+     * node is not live.
+     */
+    String status() {
+        Health health = health();
+        if (!health.isLive() || all.stream().anyMatch(group -> group.state() == Group.State.LEFT)) {
+            return "DOWN";
         }
-        // A node that is rejoining a durable group is out of service, because the group runs without its vote.
+        return health.atLeast(Health.Severity.NOT_READY).stream().allMatch(this::isSharedByAll)
+                ? "UP"
+                : "OUT_OF_SERVICE";
+    }
+
+    /**
+     * Returns true if the problem is that a group is unavailable after this node has received its data. All instances
+     * block together, and would take the whole application out of service. A node that is rejoining a durable group is
+     * another matter, because the group runs without its vote.
+     */
+    private boolean isSharedByAll(Health.Problem problem) {
+        Group.Status status = find(problem.subject()).orElseThrow().status();
         boolean isOutsideDurableGroup =
                 status.state() == Group.State.JOINING && !status.voters().isEmpty();
-        return status.view().isPresent() && status.areModelsReady() && !isOutsideDurableGroup;
+        return problem.code().equals(Group.Condition.Kind.UNAVAILABLE.name())
+                && status.view().isPresent()
+                && !isOutsideDurableGroup;
     }
 
     Optional<Group> find(String name) {
@@ -49,6 +60,7 @@ record Groups(List<Group> all) {
                             "state", status.state(),
                             "why", group.stateDetail(),
                             "healthy", status.isHealthy(),
+                            "problems", HealthFacts.problems(Health.of(group.name(), status)),
                             "failureTolerance", status.failureTolerance(),
                             "self", group.self().name(),
                             "members",

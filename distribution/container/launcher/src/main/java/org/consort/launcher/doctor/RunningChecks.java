@@ -8,6 +8,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consort.Group;
 import org.consort.commands.CommandException;
 import org.consort.commands.Json;
 import org.consort.launcher.client.AdminSocket;
@@ -64,39 +67,25 @@ final class RunningChecks {
     /** Finds the problems in the output of {@code status --json}. */
     static List<Finding> read(String status) {
         List<Finding> found = new ArrayList<>();
-        Map<String, Object> all = Json.parse(status);
-        for (Object each : all.get("problems") instanceof List<?> problems ? problems : List.of()) {
-            found.add(finding(each.toString()));
-        }
-        for (Object each : all.get("groups") instanceof List<?> groups ? groups : List.of()) {
-            if (each instanceof Map<?, ?> group && !isHealthy(group)) {
-                String what = "group '" + group.get("group") + "' is " + group.get("state") + ": " + group.get("why");
-                found.add(
-                        group.get("conditions") instanceof List<?> kinds
-                                        && !kinds.isEmpty()
-                                        && List.of("NOT_VOTING", "VOTER_MISSING")
-                                                .containsAll(kinds)
-                                ? new Finding(what, "'consort voters list' shows which voters are missing")
-                                : finding(what));
-            }
-            if (each instanceof Map<?, ?> group && group.get("rescueFiles") instanceof List<?> files) {
-                files.forEach(
-                        file -> found.add(
-                                new Finding(
-                                        file + " has state that group '" + group.get("group") + "' may lack",
-                                        "read it with 'consort log', and restore or delete it; see 'Rescue files' in docs/operations/backup.md")));
+        for (Object each : Json.parse(status).get("problems") instanceof List<?> problems ? problems : List.of()) {
+            if (each instanceof Map<?, ?> problem) {
+                finding(problem).ifPresent(found::add);
             }
         }
         return found;
     }
 
-    /**
-     * Returns true if the group is active and has no conditions. An active group may still have a warning, for example
-     * about a failing disk.
-     */
-    private static boolean isHealthy(Map<?, ?> group) {
-        return "ACTIVE".equals(group.get("state"))
-                && !(group.get("conditions") instanceof List<?> conditions && !conditions.isEmpty());
+    private static Optional<Finding> finding(Map<?, ?> problem) {
+        String code = String.valueOf(problem.get("code"));
+        boolean isCondition = Stream.of(Group.Condition.Kind.values())
+                .anyMatch(kind -> kind.name().equals(code));
+        String what = (isCondition ? "group '" + problem.get("subject") + "': " : "") + problem.get("message");
+        return switch (code) {
+            case "NOT_VOTING", "VOTER_MISSING" ->
+                Optional.of(new Finding(what, "'consort voters list' shows which voters are missing"));
+            case "RESCUE_FILE" -> Optional.of(new Finding(what, "see 'Rescue files' in docs/operations/backup.md"));
+            default -> "NOTICE".equals(problem.get("severity")) ? Optional.empty() : Optional.of(finding(what));
+        };
     }
 
     private static Finding finding(String what) {

@@ -413,8 +413,9 @@ class DoctorTest {
     @Test
     void problems_reported_by_a_running_container_get_matching_remedies() {
         List<Finding> found = RunningChecks.read("""
-                {"running":true,"problems":["org.consort.group: waits for org.consort.spi.protocol.ProtocolFactory"],
-                "groups":[{"group":"main","state":"ACTIVE","why":""},{"group":"x","state":"JOINING","why":"a node with the same name as this node"}]}""");
+                {"problems":[{"message":"org.consort.group: waits for org.consort.spi.protocol.ProtocolFactory"},
+                {"severity":"NOTICE","message":"nothing to do"},
+                {"code":"UNAVAILABLE","subject":"x","message":"a node with the same name as this node"}]}""");
 
         assertEquals(2, found.size(), found::toString);
         assertTrue(found.get(0).remedy().contains("deploy/"), found::toString);
@@ -424,8 +425,8 @@ class DoctorTest {
     @Test
     void the_remedy_for_a_blocked_group_is_to_bring_its_nodes_back() {
         List<Finding> found = RunningChecks.read("""
-                {"groups":[{"group":"x","state":"BLOCKED","why":"too few of the voters [a, b, c] are reachable"},
-                {"group":"y","state":"JOINING","why":"this node waits for b, which may still have the group's state"}]}""");
+                {"problems":[{"code":"UNAVAILABLE","subject":"x","message":"too few of the voters [a, b, c] are reachable"},
+                {"code":"UNAVAILABLE","subject":"y","message":"this node waits for b, which may still have the group's state"}]}""");
 
         assertEquals(2, found.size(), found::toString);
         found.forEach(each -> assertTrue(each.remedy().startsWith("bring the missing nodes back"), each::toString));

@@ -17,9 +17,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ComponentStatus;
 import org.consort.internal.osgi.ConfigurationVersion;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
 import org.consort.scheduler.Scheduler;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
@@ -46,14 +48,14 @@ import org.slf4j.Logger;
  * service, the scheduler is open and is itself registered as a service with the property {@code consort.group}.
  */
 @Component(
-        service = ComponentStatus.class,
+        service = ProblemSource.class,
         immediate = true,
-        property = ComponentStatus.FACTORY_CONFIGURATION,
+        property = ProblemSource.FACTORY_CONFIGURATION,
         configurationPid = SchedulerComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SchedulerConfiguration.class, factory = true)
 public final class SchedulerComponent
-        implements ComponentStatus, ServiceTrackerCustomizer<Group, SchedulerComponent.Open> {
+        implements ProblemSource, ServiceTrackerCustomizer<Group, SchedulerComponent.Open> {
 
     /** The factory PID. */
     public static final String PID = "org.consort.scheduler";
@@ -72,8 +74,8 @@ public final class SchedulerComponent
     private final ConfigurationAdmin configurations;
     private volatile Capacity capacity = new Capacity(0, false, 1, 0);
     private volatile String group = "";
-    private volatile Optional<Report> invalid = Optional.empty();
-    private volatile Optional<Report> refusal = Optional.empty();
+    private volatile Optional<Problem> invalid = Optional.empty();
+    private volatile Optional<Problem> refusal = Optional.empty();
     private volatile Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
 
     /** An open scheduler and its services. */
@@ -126,24 +128,31 @@ public final class SchedulerComponent
         tracker.open();
     }
 
-    private static Optional<Report> refuse(String group, Exception why) {
+    private static Optional<Problem> refuse(String group, Exception why) {
         LOG.error("scheduler={} can't be opened: {}", group, why.getMessage());
-        return describe(Severity.ERROR, group, "can't be opened: " + why.getMessage());
+        return describe(ProblemCode.COMPONENT_FAILED, group, "can't be opened: " + why.getMessage());
     }
 
     @Override
-    public Optional<Report> report() {
+    public List<Problem> problems() {
         Optional<Open> open = groups.map(ServiceTracker::getService);
-        return invalid.or(() -> refusal)
+        return invalid
+                .or(() -> refusal)
                 .or(() -> open.isEmpty()
-                        ? describe(Severity.WAITING, group, "waits for the group")
-                        : open.get().scheduler().refusal().flatMap(why -> describe(Severity.ERROR, group, why)))
+                        ? describe(ProblemCode.COMPONENT_WAITING, group, "waits for the group")
+                        : open.get()
+                                .scheduler()
+                                .refusal()
+                                .flatMap(why -> describe(ProblemCode.COMPONENT_FAILED, group, why)))
                 .or(() -> open.flatMap(each -> each.scheduler().limitation())
-                        .flatMap(why -> describe(Severity.NOTICE, group, why)));
+                        .flatMap(why -> describe(ProblemCode.COMPONENT_LIMITED, group, why)))
+                .stream()
+                .toList();
     }
 
-    private static Optional<Report> describe(Severity severity, String group, String text) {
-        return Optional.of(new Report(severity, "scheduler of group '" + group + "': " + text));
+    private static Optional<Problem> describe(ProblemCode code, String group, String text) {
+        String subject = "scheduler of group '" + group + "'";
+        return Optional.of(code.of(subject, subject + ": " + text));
     }
 
     @Override

@@ -12,23 +12,21 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Health;
+import org.consort.Health.Problem;
 import org.consort.PlainText;
-import org.consort.VersionLevel;
 import org.consort.View;
-import org.consort.commands.Extension;
 import org.consort.commands.Json;
 import org.consort.commands.TextTable;
+import org.consort.monitoring.HealthFacts;
 
-/**
- * Checks whether this container is a healthy member of all its configured groups, and collects the problems if it is
- * not.
- */
-final class ContainerHealth {
+/** The command {@code status}: waits until the node is healthy, and prints its groups and its problems. */
+final class StatusCommand {
 
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -39,37 +37,32 @@ final class ContainerHealth {
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** The conditions that do not prevent a node from counting as successfully started. */
-    private static final Set<Group.Condition.Kind> TOLERATED_AT_START = Set.of(
-            Group.Condition.Kind.ENTRIES_OVERWRITTEN,
-            Group.Condition.Kind.MODEL_DEGRADED,
-            Group.Condition.Kind.NOT_VOTING,
-            Group.Condition.Kind.SECURITY_TRANSITION,
-            Group.Condition.Kind.VOTER_MISSING,
-            Group.Condition.Kind.STORE_NEARLY_FULL);
+    private static final Set<String> TOLERATED_AT_START = Stream.of(
+                    Group.Condition.Kind.ENTRIES_OVERWRITTEN,
+                    Group.Condition.Kind.MODEL_DEGRADED,
+                    Group.Condition.Kind.NOT_VOTING,
+                    Group.Condition.Kind.SECURITY_TRANSITION,
+                    Group.Condition.Kind.VOTER_MISSING,
+                    Group.Condition.Kind.STORE_NEARLY_FULL)
+            .map(Enum::name)
+            .collect(Collectors.toSet());
 
     private final Supplier<List<Group>> groups;
-    private final Supplier<List<Problems.Problem>> problems;
-    private final Function<Group, List<Extension.Fault>> checks;
+    private final Supplier<Health> check;
     private List<Group> seen = List.of();
-    private List<Problems.Problem> wrong = List.of();
-    private boolean isGood;
+    private Health health = new Health(List.of());
     private boolean isLocal;
 
-    /** Creates a health check. {@code checks} runs the extensions' health checks for a group. */
-    ContainerHealth(
-            Supplier<List<Group>> groups,
-            Supplier<List<Problems.Problem>> problems,
-            Function<Group, List<Extension.Fault>> checks) {
-        this.checks = checks;
+    StatusCommand(Supplier<List<Group>> groups, Supplier<Health> check) {
         this.groups = groups;
-        this.problems = problems;
+        this.check = check;
     }
 
     /**
      * Sets whether only the health of this node counts. If so, the node counts as successfully started even if, for
      * example, another voter is still missing.
      */
-    ContainerHealth local(boolean only) {
+    StatusCommand local(boolean only) {
         isLocal = only;
         return this;
     }
@@ -78,7 +71,7 @@ final class ContainerHealth {
      * Repeats the check until the container is healthy, a problem is permanent, or the timeout has passed. Prints what
      * it is waiting for in the meantime.
      */
-    ContainerHealth await(Duration timeout, LongSupplier nanoTime, PrintStream progress) throws InterruptedException {
+    StatusCommand await(Duration timeout, LongSupplier nanoTime, PrintStream progress) throws InterruptedException {
         long deadline = nanoTime.getAsLong() + timeout.toNanos();
         String printed = "";
         check();
@@ -107,35 +100,29 @@ final class ContainerHealth {
 
     /** Returns true if the container was healthy at the last check. */
     boolean isGood() {
-        return isGood;
+        return counted().findAny().isEmpty();
     }
 
-    /**
-     * Returns true if the group is active and has no conditions other than tolerated ones. An active group may still
-     * have a warning, for example about a failing disk.
-     */
-    private boolean isHealthy(Group group) {
-        Group.Status status = group.status();
-        return status.state() == Group.State.ACTIVE
-                && status.conditions().stream()
-                        .allMatch(condition -> isLocal && TOLERATED_AT_START.contains(condition.kind()));
+    /** Returns the problems that make the command fail. */
+    private Stream<Problem> counted() {
+        return health.atLeast(Health.Severity.DEGRADED).stream()
+                .filter(problem -> !isLocal || !TOLERATED_AT_START.contains(problem.code()));
     }
 
     /** Returns true if there is a lasting problem and no group is still joining. */
     private boolean needsOperator() {
-        return wrong.stream().anyMatch(Problems.Problem::lasting)
+        return counted().anyMatch(Problem::isLasting)
                 && seen.stream().noneMatch(group -> group.state() == Group.State.JOINING);
     }
 
-    void print(PrintStream out, boolean json, List<String> notices) {
+    void print(PrintStream out, boolean json) {
         if (json) {
             Map<String, Object> all = new LinkedHashMap<>();
             all.put("running", true);
             all.put("pid", ProcessHandle.current().pid());
+            all.putAll(HealthFacts.of(health));
             all.put("healthy", isGood());
-            all.put("groups", seen.stream().map(ContainerHealth::describe).toList());
-            all.put("problems", wrong.stream().map(Problems.Problem::text).toList());
-            all.put("notices", notices);
+            all.put("groups", seen.stream().map(StatusCommand::describe).toList());
             out.println(PlainText.line(new String(Json.write(all), StandardCharsets.UTF_8)));
             return;
         }
@@ -143,26 +130,28 @@ final class ContainerHealth {
         if (!seen.isEmpty()) {
             printGroups(out);
         }
-        for (Group group : seen) {
-            group.status().versions().stream()
-                    .filter(each -> each.level() < each.installed())
-                    .forEach(each -> out.println(group.name() + ": '" + each.module()
-                            + (each.level() == VersionLevel.NONE
-                                    ? "' is installed, but not in the group. When all nodes have it"
-                                    : "' is at version level " + each.level() + " of " + each.installed()
-                                            + ". When all nodes are upgraded")
-                            + ", run 'consort versions raise'"));
+        List<String> conditions = health.problems().stream()
+                .filter(problem -> seen.stream().anyMatch(group -> isCondition(problem, group)))
+                .map(Problem::message)
+                .toList();
+        for (Problem problem : health.problems()) {
+            if (!conditions.contains(problem.message())) {
+                out.println((problem.severity() == Health.Severity.NOTICE ? "notice: " : "problem: ")
+                        + PlainText.line(problem.message()));
+            }
         }
-        notices.forEach(notice -> out.println("notice: " + PlainText.line(notice)));
-        wrong.stream()
-                .filter(problem -> !isCondition(problem.text()))
-                .forEach(problem -> out.println("problem: " + PlainText.line(problem.text())));
     }
 
-    private boolean isCondition(String text) {
-        return seen.stream()
-                .flatMap(group -> group.status().conditions().stream())
-                .anyMatch(condition -> condition.message().equals(text));
+    private static boolean isCondition(Problem problem, Group group) {
+        return problem.subject().equals(group.name())
+                && Stream.of(Group.Condition.Kind.values())
+                        .anyMatch(kind -> kind.name().equals(problem.code()));
+    }
+
+    private List<Problem> conditions(Group group) {
+        return health.problems().stream()
+                .filter(problem -> isCondition(problem, group))
+                .toList();
     }
 
     private void printGroups(PrintStream out) {
@@ -182,12 +171,11 @@ final class ContainerHealth {
         }
         table.print(out);
         for (Group group : seen) {
-            Group.Status status = group.status();
-            if (!status.conditions().isEmpty()) {
-                out.println(group.name() + " is " + status.state() + ":");
+            if (!conditions(group).isEmpty()) {
+                out.println(group.name() + " is " + group.state() + ":");
             }
             List<String> printed = new ArrayList<>();
-            for (Group.Condition condition : status.conditions()) {
+            for (Problem condition : conditions(group)) {
                 // Skip a condition that was already printed, because the reason why a group is blocked may quote
                 // another condition.
                 if (printed.stream().noneMatch(earlier -> earlier.contains(condition.message()))) {
@@ -195,38 +183,17 @@ final class ContainerHealth {
                     List.of(condition.message().split("; ")).forEach(part -> out.println("  " + PlainText.line(part)));
                 }
             }
-            status.rescueFiles()
-                    .forEach(
-                            file -> out.println(
-                                    group.name() + ": " + file
-                                            + " has state that the group may lack. Read it with 'consort log', and restore or delete it"));
         }
     }
 
     private void check() {
+        health = check.get();
         seen = groups.get();
-        List<Problems.Problem> found = new ArrayList<>(problems.get());
-        if (seen.isEmpty() && found.isEmpty()) {
-            found.add(new Problems.Problem(
-                    "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg", false));
-        }
-        // Read each group's state only once. A group that becomes active later must not count as healthy, because the
-        // extensions have not checked it.
-        List<Group> active = seen.stream()
-                .filter(group -> group.state() == Group.State.ACTIVE)
-                .toList();
-        // An extension's fault never counts as lasting, because an extension may need a while to start.
-        active.forEach(group ->
-                checks.apply(group).forEach(fault -> found.add(new Problems.Problem(fault.detail(), false))));
-        wrong = List.copyOf(found);
-        isGood = wrong.isEmpty()
-                && active.size() == seen.size()
-                && active.stream().allMatch(this::isHealthy);
     }
 
     private String waitingFor() {
         return seen.stream()
-                .filter(group -> !isHealthy(group))
+                .filter(group -> counted().anyMatch(problem -> isCondition(problem, group)))
                 .findFirst()
                 .map(group -> group.name() + ": " + group.state()
                         + (group.stateDetail().isEmpty() ? "" : ", " + group.stateDetail()))

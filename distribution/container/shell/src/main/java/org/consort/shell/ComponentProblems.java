@@ -1,0 +1,95 @@
+package org.consort.shell;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.consort.Health.Problem;
+import org.consort.commands.AvailableModules;
+import org.consort.internal.osgi.ProblemCode;
+import org.osgi.framework.Constants;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.osgi.service.component.runtime.dto.ReferenceDTO;
+import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
+
+/** Finds components that have failed to start, or that lack a service. */
+final class ComponentProblems {
+
+    private static final String CONDITION = "osgi.ds.satisfying.condition.target";
+    private static final String NODE_COMPONENT = "org.consort.node.NodeComponent";
+
+    private ComponentProblems() {}
+
+    /** Returns true if the component is part of Consort, or provides a protocol, transport or model. */
+    static boolean isOurs(ComponentDescriptionDTO description) {
+        return description.name.startsWith("org.consort.")
+                || Stream.of(description.serviceInterfaces).anyMatch(AvailableModules.SERVICES::contains);
+    }
+
+    /**
+     * Returns the problem of a component. An application's component counts only if it depends on a condition of
+     * Consort, and has failed.
+     */
+    static Optional<Problem> of(ComponentConfigurationDTO component) {
+        boolean isOurs = isOurs(component.description);
+        String name =
+                String.valueOf(component.properties.getOrDefault(Constants.SERVICE_PID, component.description.name));
+        if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION
+                && (isOurs
+                        || String.valueOf(component.properties.get(CONDITION)).contains("=consort/"))) {
+            String reason = reason(component.failure);
+            // Skip a component that failed only because a service that it needs has failed. That service is reported
+            // separately, with the actual reason.
+            return reason.startsWith("Unable to get service for reference")
+                    ? Optional.empty()
+                    : Optional.of(ProblemCode.COMPONENT_FAILED.of(
+                            name, reason.startsWith(name + ": ") ? reason : name + ": " + reason));
+        }
+        // Skip the node component. It waits only for its configuration, whose problems are reported separately.
+        if (isOurs
+                && component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE
+                && !name.equals(NODE_COMPONENT)) {
+            return Optional.of(ProblemCode.COMPONENT_WAITING.of(name, name + ": waits for " + waitsFor(component)));
+        }
+        return Optional.empty();
+    }
+
+    private static String waitsFor(ComponentConfigurationDTO component) {
+        List<String> missing = new ArrayList<>();
+        for (UnsatisfiedReferenceDTO unsatisfied : component.unsatisfiedReferences) {
+            for (ReferenceDTO reference : component.description.references) {
+                if (reference.name.equals(unsatisfied.name)) {
+                    String target = unsatisfied.target == null ? "" : " " + unsatisfied.target;
+                    missing.add(
+                            reference.interfaceName.equals(NODE_COMPONENT)
+                                    ? "the node"
+                                    : reference.interfaceName + target);
+                }
+            }
+        }
+        return String.join(", ", missing);
+    }
+
+    /**
+     * Returns the message of the innermost cause that was thrown by Consort's code, else that of the innermost cause.
+     */
+    static String reason(String stackTrace) {
+        String ours = "";
+        String last = "";
+        boolean first = false;
+        for (String line : stackTrace.lines().toList()) {
+            if (first && line.startsWith("\tat org.consort.")) {
+                ours = last;
+            }
+            first = !line.startsWith("\t") && !line.startsWith(" ");
+            if (first) {
+                String text = line.startsWith("Caused by: ") ? line.substring("Caused by: ".length()) : line;
+                // Strip the class names. The message of an exception that only wraps a cause repeats the cause's class
+                // name and message.
+                last = text.replaceFirst("^([\\w.$]+: )+", "");
+            }
+        }
+        return ours.isEmpty() ? last : ours;
+    }
+}

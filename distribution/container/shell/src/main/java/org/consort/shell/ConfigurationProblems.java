@@ -1,0 +1,135 @@
+package org.consort.shell;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import org.consort.Health.Problem;
+import org.consort.internal.NameSuggestions;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.ProblemSource;
+import org.osgi.framework.Constants;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
+import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+
+/** Finds the configurations of Consort that are missing, or that no component has received. */
+final class ConfigurationProblems {
+
+    private static final String GROUP_PID = "org.consort.group";
+    private static final String NODE_PID = "org.consort.node";
+
+    /** Matches the factory PIDs of Consort's core, each of which may have several configurations. */
+    private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|transport\\.\\w+)");
+
+    private final List<Configuration> all;
+    private final Set<String> known = new TreeSet<>();
+    private final Set<String> factories = new HashSet<>();
+    private final Set<String> singles = new HashSet<>();
+    private final Set<Object> delivered = new HashSet<>();
+
+    /** Compares Consort's configurations with the components that should receive them. */
+    ConfigurationProblems(
+            List<Configuration> all,
+            Collection<ComponentDescriptionDTO> descriptions,
+            List<ComponentConfigurationDTO> components) {
+        this.all = all;
+        for (ComponentDescriptionDTO description : descriptions) {
+            List<String> pids = List.of(description.configurationPid);
+            if (ComponentProblems.isOurs(description) && !description.configurationPolicy.equals("ignore")) {
+                known.addAll(pids);
+            }
+            if (has(description, ProblemSource.FACTORY_CONFIGURATION)) {
+                factories.addAll(pids);
+            } else if (has(description, ProblemSource.SINGLE_CONFIGURATION)) {
+                singles.addAll(pids);
+            }
+        }
+        components.stream()
+                .filter(each ->
+                        ComponentProblems.isOurs(each.description) && each.state != ComponentConfigurationDTO.SATISFIED)
+                .forEach(each -> delivered.add(each.properties.get(Constants.SERVICE_PID)));
+    }
+
+    /** Returns true if the component has this {@code NAME=VALUE} property. */
+    private static boolean has(ComponentDescriptionDTO description, String property) {
+        String[] parts = property.split("=", 2);
+        return parts[1].equals(description.properties.get(parts[0]));
+    }
+
+    List<Problem> found() {
+        List<Problem> found = new ArrayList<>();
+        for (Configuration each : all) {
+            undelivered(each).ifPresent(found::add);
+            misnamed(each).ifPresent(found::add);
+            unused(each).ifPresent(found::add);
+        }
+        missingNode().ifPresent(found::add);
+        return found;
+    }
+
+    private boolean isFactory(String pid) {
+        return MANY.matcher(pid).matches() || factories.contains(pid);
+    }
+
+    /** Reports a configuration whose component has not been activated yet, and so cannot report anything itself. */
+    private Optional<Problem> undelivered(Configuration configuration) {
+        String pid = configuration.getPid();
+        String factory = configuration.getFactoryPid();
+        return (factory == null ? singles.contains(pid) : isFactory(factory)) && !delivered.contains(pid)
+                ? Optional.of(
+                        ProblemCode.CONFIGURATION_PENDING.of(
+                                pid,
+                                pid
+                                        + ": has not been applied yet: if this persists, see the log, check the disk, and look for a component that blocks Config Admin"))
+                : Optional.empty();
+    }
+
+    /**
+     * Reports a file with a wrong name, which has no effect: a factory configuration needs a dash and a name, and a
+     * single configuration must not have them.
+     */
+    private Optional<Problem> misnamed(Configuration configuration) {
+        String factory = configuration.getFactoryPid();
+        String file = "etc/" + configuration.getPid().replace('~', '-') + ".cfg";
+        String mistake;
+        if (factory == null && isFactory(configuration.getPid())) {
+            mistake = " is ignored: its name must be " + configuration.getPid() + "-NAME.cfg";
+        } else if (singles.contains(factory)) {
+            mistake = " must be named " + factory + ".cfg: a container has only one such configuration";
+        } else if (NODE_PID.equals(factory)) {
+            mistake = " is ignored: a container has only one node, which is configured in " + NODE_PID + ".cfg";
+        } else {
+            return Optional.empty();
+        }
+        return Optional.of(ProblemCode.CONFIGURATION_REJECTED.of(file, file + mistake));
+    }
+
+    private Optional<Problem> unused(Configuration configuration) {
+        String pid = configuration.getFactoryPid() == null ? configuration.getPid() : configuration.getFactoryPid();
+        return known.contains(pid)
+                ? Optional.empty()
+                : Optional.of(ProblemCode.CONFIGURATION_REJECTED.of(
+                        "configuration '" + pid + "'",
+                        "configuration '" + pid + "' is not used by any component; closest match: "
+                                + String.join(", ", NameSuggestions.to(pid, known))));
+    }
+
+    /**
+     * Reports a missing node configuration. A running node keeps running without it, so the operator would otherwise
+     * notice only at the next start.
+     */
+    private Optional<Problem> missingNode() {
+        return all.stream().noneMatch(each -> each.getPid().equals(NODE_PID))
+                        && all.stream().anyMatch(each -> GROUP_PID.equals(each.getFactoryPid()))
+                ? Optional.of(ProblemCode.CONFIGURATION_PENDING.of(
+                        NODE_PID,
+                        NODE_PID + ": this configuration is missing, and the node can't start without it: create "
+                                + NODE_PID + ".cfg"))
+                : Optional.empty();
+    }
+}
