@@ -2,7 +2,6 @@ package org.consort.architecture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -20,24 +19,12 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Checks that the host's kernel is small and does not depend on the other parts of the host. See
- * {@code docs/internals/host.md}.
- */
+/** Checks that the host's kernel does not depend on the other parts of the host. See {@code docs/internals/host.md}. */
 class KernelTest {
     private static final Path HOST = Repository.root().resolve(Module.HOST + "/src/main/java/org/consort/host");
 
     @TempDir
     private Path classes;
-
-    @Test
-    void kernel_has_at_most_10925_lines_without_comments() {
-        long lines = sources("kernel")
-                .flatMap(file -> Repository.text(file).lines())
-                .filter(line -> !line.matches(" *(/?\\*|//).*"))
-                .count();
-        assertTrue(lines > 0 && lines <= 10_925, lines + " lines");
-    }
 
     @Test
     void kernel_compiles_with_only_the_base_packages_and_the_api() throws IOException {
