@@ -89,6 +89,9 @@
       <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
+        <configuration>
+          <bnd>Bundle-Activator: org.consort.http.NoDefaultPort</bnd>
+        </configuration>
       </plugin>
     </plugins>
   </build>

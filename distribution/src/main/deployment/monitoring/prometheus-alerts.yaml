@@ -70,6 +70,13 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The state of group {{ $labels.group }} takes at least 90 % of its memory budget"
+      - alert: ConsortNodeProblem
+        # The conditions of groups have their own alerts.
+        expr: consort_node_problems{code=~"starting|group_not_open|(extension|configuration|component|bundle|check)_.*", severity!="notice"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"
       - alert: ConsortGroupCondition
         # The excluded conditions have their own alerts.
         expr: consort_group_condition{condition!~"unavailable|disk_failing|not_voting|voter_missing|store_nearly_full"} == 1

@@ -53,6 +53,27 @@
     <bundle>mvn:org.consort/consort-standby/${project.version}</bundle>
   </feature>
 
+  <feature name="consort-console" version="${project.version}" description="The health probes, the metrics, the console and the HTTP API">
+    <feature version="${project.version}">consort-commands</feature>
+    <config name="org.consort.http">
+      host = 127.0.0.1
+      port = 7880
+    </config>
+    <bundle>mvn:org.apache.felix/org.apache.felix.http.servlet-api/6.1.0</bundle>
+    <bundle>mvn:org.apache.felix/org.apache.felix.healthcheck.api/2.0.4</bundle>
+    <bundle>mvn:commons-io/commons-io/2.21.0</bundle>
+    <bundle>mvn:commons-fileupload/commons-fileupload/1.6.0</bundle>
+    <bundle>mvn:com.google.code.findbugs/jsr305/3.0.2</bundle>
+    <bundle>mvn:io.prometheus/prometheus-metrics-config/${prometheus.version}</bundle>
+    <bundle>mvn:io.prometheus/prometheus-metrics-model/${prometheus.version}</bundle>
+    <bundle>mvn:io.prometheus/prometheus-metrics-exposition-textformats/${prometheus.version}</bundle>
+    <!-- Starts before Felix HTTP, which would otherwise open a port of its own. -->
+    <bundle start-level="79">mvn:org.consort/consort-http/${project.version}</bundle>
+    <bundle>mvn:org.apache.felix/org.apache.felix.http.jetty12/1.1.8</bundle>
+    <bundle>mvn:org.consort/consort-console/${project.version}</bundle>
+    <bundle>mvn:org.consort/consort-metrics/${project.version}</bundle>
+  </feature>
+
   <feature name="consort-etcd" version="${project.version}" description="The server for etcd clients">
     <feature version="${project.version}">consort</feature>
     <bundle>mvn:org.consort/consort-etcd/${project.version}</bundle>

@@ -39,6 +39,7 @@ import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
 import org.osgi.framework.startlevel.BundleStartLevel;
+import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
 
 /** Runs the distribution's bundles in an OSGi framework inside this JVM, with its own home. */
@@ -101,6 +102,16 @@ final class EmbeddedContainer implements AutoCloseable {
         if (bundle.getHeaders("").get(Constants.FRAGMENT_HOST) == null) {
             bundle.start();
         }
+    }
+
+    /** Starts the bundles that the launcher defers, which include the HTTP server. */
+    void startLateBundles() {
+        framework
+                .adapt(FrameworkStartLevel.class)
+                .setStartLevel(Stream.of(framework.getBundleContext().getBundles())
+                        .mapToInt(bundle -> bundle.adapt(BundleStartLevel.class).getStartLevel())
+                        .max()
+                        .orElseThrow());
     }
 
     /** Installs and starts a test bundle. */

@@ -52,10 +52,15 @@ class StockFrameworksTest {
                 .map(url -> url.group(1).replace("/jar/", "-").replace('/', '-') + ".jar")
                 .sorted()
                 .toList();
-        try (Stream<Path> jars =
-                Stream.concat(Files.list(OSGI.resolve("bundles")), Files.list(OSGI.resolve("examples")))) {
-            List<String> built =
-                    jars.map(jar -> jar.getFileName().toString()).sorted().toList();
+        try (Stream<Path> jars = Stream.of(
+                        Files.list(OSGI.resolve("bundles")),
+                        Files.list(OSGI.resolve("console")),
+                        Files.list(OSGI.resolve("examples")))
+                .flatMap(files -> files)) {
+            List<String> built = jars.map(jar -> jar.getFileName().toString())
+                    .filter(name -> name.endsWith(".jar"))
+                    .sorted()
+                    .toList();
             // features.xml lists the add-ons even if they were not built.
             assertEquals(
                     built,

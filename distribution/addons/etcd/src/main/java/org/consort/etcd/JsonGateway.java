@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.Outcome;
 import org.consort.internal.PlainTextLogger;
 import org.jspecify.annotations.Nullable;
@@ -109,12 +110,14 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                             isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
                             "{\"health\":\"" + isHealthy + "\"}"));
         } else if (path.equals("/livez")) {
-            probe(call, isHealthy(true), "this node has left its group");
+            probe(call, isHealthy(true), "this node has left its group, or needs a restart");
         } else if (path.equals("/readyz")) {
-            Group.Status status = store.group().status();
+            // Whether the group is available is for the read to show, which the client may exclude.
+            boolean isReady = health().atLeast(Health.Severity.NOT_READY).stream()
+                    .allMatch(problem -> problem.code().equals(Group.Condition.Kind.UNAVAILABLE.name()));
             probe(
                     call,
-                    store.isJoining() || !status.areModelsReady() || status.has(Group.Condition.Kind.NOT_VOTING)
+                    store.isJoining() || !isReady
                             ? CompletableFuture.completedFuture(false)
                             : isHealthy(hasParameter(request, "exclude", "linearizable_read")),
                     "this node is joining, can't reach a majority, is a missing voter, or has a model that does not serve");
@@ -140,6 +143,10 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
                         passes ? "ok\n" : otherwise + ": see 'consort status'\n"));
     }
 
+    private Health health() {
+        return Health.of(List.of(store.group()));
+    }
+
     private static boolean hasParameter(FullHttpRequest request, String name, String value) {
         return new QueryStringDecoder(request.uri())
                 .parameters()
@@ -153,7 +160,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
      */
     private CompletableFuture<Boolean> isHealthy(boolean isSerializable) {
         if (isSerializable) {
-            return CompletableFuture.completedFuture(!store.hasLeft());
+            return CompletableFuture.completedFuture(!store.hasLeft() && health().isLive());
         }
         return Outcome.of(store.group().readPoint()).thenApply(read -> read.isDone() && !store.awaitsFirstMajority());
     }

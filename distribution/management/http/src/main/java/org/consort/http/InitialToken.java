@@ -33,6 +33,8 @@ final class InitialToken {
                         .map(data -> created(Path.of(data)).resolve("http-tokens")))
                 .or(() -> Optional.ofNullable(bundles.getProperty("consort.home"))
                         .map(home -> Path.of(home, "data", "http-tokens")))
+                .or(() -> Optional.ofNullable(bundles.getProperty("karaf.base"))
+                        .map(base -> created(Path.of(base, "consort-data")).resolve("http-tokens")))
                 .orElseThrow(
                         () -> new IllegalArgumentException(
                                 "org.consort.http: there is no directory for a token: set the framework property consort.data"));
