@@ -34,6 +34,17 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Forged or altered frames were received by {{ $labels.instance }}"
+      - alert: ConsortCertificateUnusable
+        expr: consort_node_problems{code="certificate_unusable"} > 0 or consort_transport_tls_expiry_timestamp_seconds < time()
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate of {{ $labels.instance }} has expired or is not trusted, so new connections fail"
+      - alert: ConsortCertificateNotRenewed
+        expr: consort_node_problems{code=~"certificate_expiring|certificate_rejected"} > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports {{ $labels.code }}"
       - alert: ConsortServiceDown
         expr: max by (group, service) (consort_standby_active) == 0
         for: 1m
@@ -79,7 +90,7 @@ groups:
           summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}"
       - alert: ConsortGroupCondition
         # The excluded conditions have their own alerts.
-        expr: consort_group_condition{condition!~"unavailable|disk_failing|not_voting|voter_missing|store_nearly_full"} == 1
+        expr: consort_group_condition{condition!~"unavailable|disk_failing|not_voting|voter_missing|store_nearly_full|certificate_.*"} == 1
         for: 5m
         labels: {severity: warning}
         annotations:

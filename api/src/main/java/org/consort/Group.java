@@ -138,7 +138,13 @@ public interface Group extends Messenger {
              */
             STORE_NEARLY_FULL,
             /** {@code security.transition} is set, so this node accepts links below its security level. */
-            SECURITY_TRANSITION;
+            SECURITY_TRANSITION,
+            /** This node's certificate has expired, or peers would deny it for another reason. Open links continue. */
+            CERTIFICATE_UNUSABLE,
+            /** The files of this node's certificate have changed, but can't be used. The previous one stays in use. */
+            CERTIFICATE_REJECTED,
+            /** This node's certificate is in the last sixth of its life, and has less than 30 days left. */
+            CERTIFICATE_EXPIRING;
 
             /** Returns what a condition of this kind means for the node's {@link Health}. */
             @Provisional

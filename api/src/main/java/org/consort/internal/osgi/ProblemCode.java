@@ -27,6 +27,12 @@ public enum ProblemCode {
     BUNDLE_INACTIVE(DEGRADED, false, "a bundle does not run"),
     /** Bundles still use the classes of a Consort bundle that was replaced. */
     REFRESH_NEEDED(DEGRADED, true, "bundles need a refresh"),
+    /** Clients would deny the certificate of a server, for example because it has expired. */
+    CERTIFICATE_UNUSABLE(DEGRADED, false, "a certificate is unusable"),
+    /** The files of a server's certificate have changed, but can't be used. */
+    CERTIFICATE_REJECTED(DEGRADED, false, "a renewed certificate is rejected"),
+    /** The certificate of a server expires soon. */
+    CERTIFICATE_EXPIRING(DEGRADED, false, "a certificate expires soon"),
     /** A source of problems has failed, or does not answer. */
     CHECK_FAILED(DEGRADED, false, "a part of the node does not report its problems"),
     /** A component works, with a limitation. */

@@ -1,5 +1,8 @@
 package org.consort.spi.transport;
 
+import java.util.List;
+import org.consort.Group;
+import org.consort.Provisional;
 import org.consort.Statistics;
 
 /**
@@ -36,6 +39,15 @@ public interface Transport extends AutoCloseable {
      */
     default boolean verifiesNames() {
         return false;
+    }
+
+    /**
+     * Returns what is wrong with the transport's certificate. The node's groups report these conditions. They ask every
+     * second, on their own threads, so this method must not block.
+     */
+    @Provisional
+    default List<Group.Condition> conditions() {
+        return List.of();
     }
 
     /**

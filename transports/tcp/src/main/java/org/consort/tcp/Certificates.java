@@ -98,11 +98,18 @@ record Certificates(PrivateKey key, List<X509Certificate> chain, X509TrustManage
      * @throws IllegalArgumentException if it does not; the message lists the names in the certificate
      */
     void requireName(String member) {
+        wrongName(member).ifPresent(why -> {
+            throw new IllegalArgumentException("the certificate of node '" + member + "' " + why);
+        });
+    }
+
+    /** Returns the names in this node's certificate, and what to do, if it does not belong to the member. */
+    Optional<String> wrongName(String member) {
         List<String> names = names(chain.get(0));
-        if (!names.contains(member)) {
-            throw new IllegalArgumentException("the certificate of node '" + member + "' is for " + names
-                    + ": it must have the node's name as its common name or as an alternative name (DNS)");
-        }
+        return names.contains(member)
+                ? Optional.empty()
+                : Optional.of("is for " + names
+                        + ": it must have the node's name as its common name or as an alternative name (DNS)");
     }
 
     /**

@@ -11,6 +11,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.consort.Group;
 import org.consort.Statistics;
 import org.consort.internal.PlainTextLogger;
 import org.consort.links.LoopThreads;
@@ -93,6 +94,11 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
     @Override
     public boolean verifiesNames() {
         return settings.tls().isPresent();
+    }
+
+    @Override
+    public List<Group.Condition> conditions() {
+        return context.tls().map(Tls::conditions).orElse(List.of());
     }
 
     @Override

@@ -9,14 +9,21 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
+import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
+import org.consort.Group.Condition;
 import org.consort.MemberId;
 import org.consort.Statistics;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.RenewableCertificate;
 import org.consort.spi.transport.LinkAuthenticator.Denied;
 import org.slf4j.Logger;
 
@@ -29,34 +36,58 @@ final class Tls {
     private static final Logger LOG = PlainTextLogger.of(Tls.class);
     private static final String VERSION = "TLSv1.3";
 
-    private final TlsFiles files;
-    private volatile Contexts contexts;
+    private final RenewableCertificate<Contexts> certificate;
+
+    /** The name of this node, once a channel has been opened. */
+    private volatile Optional<String> member = Optional.empty();
+
+    /** The TLS contexts for new connections. */
+    private record Contexts(Certificates certificates, SslContext dialling, SslContext accepting) {}
 
     /**
-     * The TLS contexts for new connections.
-     *
-     * @param stamp the modification times and sizes of the files from which the contexts were read
-     */
-    private record Contexts(Certificates certificates, SslContext dialling, SslContext accepting, String stamp) {}
-
-    /**
-     * Reads the files, and runs a warm-up handshake with itself, so that the first connection does not have to wait
-     * until the classes are loaded.
+     * Reads the files. Their check includes a handshake of this node with itself, so the first connection does not have
+     * to wait until the classes are loaded.
      *
      * @throws IllegalArgumentException if the files are not valid; the message gives the reason
      */
     Tls(TlsFiles files) {
-        this.files = files;
-        this.contexts = read(files);
-        HandshakeWarmup.of(contexts.dialling, contexts.accepting)
-                .ifPresent(why -> LOG.warn(
-                        "CONSORT-T103 transport=tcp the certificate of this node is not trusted by its own trust store, {}: {}",
-                        files.truststore(),
-                        why));
+        this.certificate = new RenewableCertificate<>(new KeyStores(files), InstantSource.system());
+        certificate.reportNew(Tls::log);
+    }
+
+    private final class KeyStores implements RenewableCertificate.Source<Contexts> {
+
+        private final TlsFiles files;
+
+        KeyStores(TlsFiles files) {
+            this.files = files;
+        }
+
+        @Override
+        public List<Path> files() {
+            return List.of(files.keystore(), files.truststore(), files.password());
+        }
+
+        @Override
+        public Contexts load() {
+            return read(files);
+        }
+
+        @Override
+        public List<X509Certificate> chain(Contexts loaded) {
+            return loaded.certificates.chain();
+        }
+
+        @Override
+        public Optional<String> fault(Contexts loaded) {
+            return member.flatMap(loaded.certificates::wrongName)
+                    .or(() -> HandshakeWarmup.of(loaded.dialling, loaded.accepting)
+                            .map(why -> "is not accepted with this node's own trust store, " + files.truststore() + " ("
+                                    + why + ")"));
+        }
     }
 
     private static Contexts read(TlsFiles files) {
-        String stamp = files.stamp();
         Certificates own = files.read();
         // Sign once now, so that an unsupported key type fails here, and not when the first crash report is created.
         new CertificateIdentity(own).sign(new byte[0]);
@@ -77,59 +108,68 @@ final class Tls {
                     .trustManager(own.trust())
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();
-            return new Contexts(own, dialling, accepting, stamp);
+            return new Contexts(own, dialling, accepting);
         } catch (SSLException e) {
             throw new IllegalArgumentException("transport tcp: cannot use TLS with " + own + ": " + e.getMessage(), e);
         }
     }
 
-    /**
-     * Reloads files that have changed. If they can't be read, perhaps because they are being written, the next call
-     * tries again.
-     */
+    /** Uses files that have changed, unless they would replace a good certificate with an unusable one. */
     void renew() {
-        if (files.stamp().equals(contexts.stamp)) {
-            return;
+        if (certificate.renew()) {
+            LOG.info(
+                    "transport=tcp new links use the renewed {}, valid until {}",
+                    certificate.current().certificates,
+                    certificate.expiry());
         }
-        try {
-            contexts = read(files);
-            LOG.info("transport=tcp new links use the renewed {}, valid until {}", contexts.certificates, until());
-        } catch (RuntimeException e) {
-            LOG.warn("CONSORT-T104 transport=tcp continues to use the previous certificates: {}", e.getMessage());
+        certificate.reportNew(Tls::log);
+    }
+
+    private static void log(Condition condition) {
+        if (condition.kind() == Condition.Kind.CERTIFICATE_REJECTED) {
+            LOG.warn("CONSORT-T104 transport=tcp {}", condition.message());
+        } else {
+            LOG.warn("CONSORT-T103 transport=tcp {}", condition.message());
         }
     }
 
+    /** Returns what is wrong with this node's certificate. */
+    List<Condition> conditions() {
+        return certificate.conditions();
+    }
+
     /**
-     * Checks that this node's certificate names the given member.
+     * Checks that this node's certificate names the given member. Renewed certificates must then name it too.
      *
      * @throws IllegalArgumentException if it does not; the message lists the names in the certificate
      */
     void requireName(MemberId self) {
-        contexts.certificates.requireName(self.name());
+        member = Optional.of(self.name());
+        certificate.current().certificates.requireName(self.name());
     }
 
     /** Returns the current key and certificates, for signing and verifying messages outside of TLS connections. */
     CertificateIdentity identity() {
-        return new CertificateIdentity(contexts.certificates);
+        return new CertificateIdentity(certificate.current().certificates);
     }
 
     /** The statistics of TLS. */
     Statistics statistics() {
-        return Statistics.builder().put("tls.valid.until", until()).build();
-    }
-
-    private String until() {
-        return contexts.certificates.chain().get(0).getNotAfter().toInstant().toString();
+        Instant expiry = certificate.expiry();
+        return Statistics.builder()
+                .put("tls.valid.until", expiry.toString())
+                .put("tls.expiry.seconds", expiry.getEpochSecond())
+                .build();
     }
 
     /** Creates the TLS handler for a connection that this node initiates. */
     SslHandler dialling(Channel channel) {
-        return new Sealing(contexts.dialling.newEngine(channel.alloc()));
+        return new Sealing(certificate.current().dialling.newEngine(channel.alloc()));
     }
 
     /** Creates the TLS handler for a connection that this node has accepted. */
     SslHandler accepting(Channel channel) {
-        return new Sealing(contexts.accepting.newEngine(channel.alloc()));
+        return new Sealing(certificate.current().accepting.newEngine(channel.alloc()));
     }
 
     /**

@@ -1,7 +1,5 @@
 package org.consort.tcp;
 
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -45,23 +43,5 @@ record TlsFiles(Path keystore, Path truststore, Path password) {
 
     Certificates read() {
         return Certificates.read(keystore, truststore, password);
-    }
-
-    /**
-     * Returns a string with the modification times and sizes of the files, which changes when one of the files changes.
-     */
-    String stamp() {
-        StringBuilder all = new StringBuilder();
-        for (Path each : List.of(keystore, truststore, password)) {
-            try {
-                all.append(Files.getLastModifiedTime(each).toMillis())
-                        .append('/')
-                        .append(Files.size(each))
-                        .append(' ');
-            } catch (IOException e) {
-                all.append("missing ");
-            }
-        }
-        return all.toString();
     }
 }

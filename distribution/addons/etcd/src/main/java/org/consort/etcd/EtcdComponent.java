@@ -7,13 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.internal.ClientConnection;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
+import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -42,6 +45,7 @@ public final class EtcdComponent {
 
     private final EtcdServer server;
     private final GrpcLog grpcLog;
+    private final ServiceRegistration<ProblemSource> problems;
 
     /** Starts the server and opens its port. If that fails, the {@code status} command reports the failure. */
     @Activate
@@ -66,11 +70,21 @@ public final class EtcdComponent {
         this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::own);
         this.grpcLog = GrpcLog.redirect(
                 text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
+        this.problems = context.registerService(ProblemSource.class, () -> problems(settings), null);
+    }
+
+    private static List<Health.Problem> problems(EtcdSettings settings) {
+        return settings.tls().stream()
+                .flatMap(files -> files.conditions().stream())
+                .map(condition -> ProblemCode.valueOf(condition.kind().name())
+                        .of(EtcdSettings.PID, "at the etcd port, " + condition.message()))
+                .toList();
     }
 
     /** Stops the etcd server, which closes its client port. */
     @Deactivate
     public void close() {
+        problems.unregister();
         server.close();
         grpcLog.close();
     }

@@ -16,24 +16,30 @@ import java.security.KeyException;
 import java.security.KeyFactory;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consort.Group;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.PrivateFile;
+import org.consort.internal.RenewableCertificate;
 import org.slf4j.Logger;
 
-/**
- * Loads and reloads the server's certificate, private key and certificate authorities. It detects changes by comparing
- * the contents of the files, because their modification times need not change when a symbolic link is swapped, as
- * Kubernetes does. Thread-safe.
- */
+/** Loads and reloads the server's certificate, private key and certificate authorities. Thread-safe. */
 final class TlsFiles {
 
     private static final Logger LOG = PlainTextLogger.of(TlsFiles.class);
@@ -41,18 +47,40 @@ final class TlsFiles {
     /** The signature algorithm for each supported type of key. */
     private static final Map<String, String> SIGNATURES = Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA");
 
-    private final Path certificate;
-    private final Path key;
-    private final Optional<Path> authorities;
-    private final AtomicBoolean isReloading = new AtomicBoolean();
-    private volatile Loaded loaded;
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
-    /** The reason why the changed files cannot be used; empty if there is no problem. */
-    private volatile String error = "";
+    private final AtomicBoolean isReloading = new AtomicBoolean();
+    private final RenewableCertificate<Loaded> loaded;
 
     private record Contents(ByteString chain, String key, Optional<ByteString> authorities) {}
 
-    private record Loaded(Contents contents, X509Certificate certificate, SslContext context) {}
+    private record Loaded(List<X509Certificate> chain, SslContext context) {}
+
+    private record PemFiles(Path certificate, Path key, Optional<Path> authorities)
+            implements RenewableCertificate.Source<Loaded> {
+
+        @Override
+        public List<Path> files() {
+            return Stream.concat(Stream.of(certificate, key), authorities.stream())
+                    .toList();
+        }
+
+        @Override
+        public Loaded load() throws IOException, GeneralSecurityException {
+            return parse(new Contents(
+                    ByteString.copyFrom(Files.readAllBytes(certificate)),
+                    PrivateFile.read(key),
+                    authorities.isPresent()
+                            ? Optional.of(ByteString.copyFrom(Files.readAllBytes(authorities.get())))
+                            : Optional.empty()));
+        }
+
+        @Override
+        public List<X509Certificate> chain(Loaded loaded) {
+            return loaded.chain();
+        }
+    }
 
     /**
      * Loads the files.
@@ -60,30 +88,33 @@ final class TlsFiles {
      * @throws IllegalArgumentException if the files cannot be used
      */
     TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
-        this.certificate = certificate;
-        this.key = key;
-        this.authorities = authorities;
         try {
-            this.loaded = load(read());
-        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
-            throw new IllegalArgumentException(EtcdSettings.PID + ": the TLS files can't be used: " + e, e);
+            this.loaded =
+                    new RenewableCertificate<>(new PemFiles(certificate, key, authorities), InstantSource.system());
+        } catch (IllegalArgumentException e) {
+            Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+            throw new IllegalArgumentException(EtcdSettings.PID + ": the TLS files can't be used: " + cause, e);
         }
     }
 
     /** Returns a TLS handler for a new connection. */
     SslHandler newHandler(ByteBufAllocator allocator) {
-        return loaded.context().newHandler(allocator);
+        return loaded.current().context().newHandler(allocator);
     }
 
     /** Returns the expiry time of the certificate in use. */
-    @SuppressWarnings("JavaUtilDate") // X509Certificate provides its expiry time only as a java.util.Date.
     Instant expiry() {
-        return loaded.certificate().getNotAfter().toInstant();
+        return loaded.expiry();
     }
 
     /** Returns true if the files have changed and the new contents cannot be used. */
     boolean hasError() {
-        return !error.isEmpty();
+        return loaded.isRenewalRejected();
+    }
+
+    /** Returns what is wrong with the certificate. */
+    List<Group.Condition> conditions() {
+        return loaded.conditions();
     }
 
     /**
@@ -98,48 +129,35 @@ final class TlsFiles {
 
     private void reloadNow() {
         try {
-            Contents contents = read();
-            if (!contents.equals(loaded.contents())) {
-                Loaded next = load(contents);
-                next.certificate().checkValidity();
-                loaded = next;
+            if (loaded.renew()) {
                 LOG.info(
                         "etcd front end: new connections use the changed TLS files. The certificate expires at {}",
                         expiry());
             }
-            error = "";
-        } catch (IOException | GeneralSecurityException | RuntimeException e) {
-            if (!error.equals(e.toString())) {
-                error = e.toString();
-                LOG.error(
-                        "etcd front end: the changed TLS files can't be used, so the previous ones stay in use: {}. Fix them before this node restarts, or its certificate expires at {}",
-                        error,
-                        expiry());
-            }
+            loaded.reportNew(condition -> LOG.error("etcd front end: {}", condition.message()));
         } finally {
             isReloading.set(false);
         }
     }
 
-    private Contents read() throws IOException {
-        return new Contents(
-                ByteString.copyFrom(Files.readAllBytes(certificate)),
-                PrivateFile.read(key),
-                authorities.isPresent()
-                        ? Optional.of(ByteString.copyFrom(Files.readAllBytes(authorities.get())))
-                        : Optional.empty());
-    }
-
-    private static Loaded load(Contents contents) throws IOException, GeneralSecurityException {
+    private static Loaded parse(Contents contents) throws IOException, GeneralSecurityException {
         if (!contents.key().contains("BEGIN PRIVATE KEY")) {
             throw new KeyException(
                     "'tls.key' must be an unencrypted key in PKCS #8. 'openssl pkcs8 -topk8 -nocrypt -in FILE' converts one");
         }
         SslContext context = contextOf(contents);
-        X509Certificate first = (X509Certificate) CertificateFactory.getInstance("X.509")
-                .generateCertificate(contents.chain().newInput());
-        checkPair(first.getPublicKey(), contents.key());
-        return new Loaded(contents, first, context);
+        List<X509Certificate> chain = new ArrayList<>();
+        CertificateFactory factory = CertificateFactory.getInstance("X.509");
+        // Other blocks, such as a key, are skipped, as Netty does.
+        for (Matcher block = CERTIFICATE.matcher(contents.chain().toStringUtf8()); block.find(); ) {
+            chain.add((X509Certificate) factory.generateCertificate(
+                    ByteString.copyFromUtf8(block.group()).newInput()));
+        }
+        if (chain.isEmpty()) {
+            throw new CertificateException("'tls.certificate' has no block that begins with BEGIN CERTIFICATE");
+        }
+        checkPair(chain.get(0).getPublicKey(), contents.key());
+        return new Loaded(chain, context);
     }
 
     private static SslContext contextOf(Contents contents) throws IOException {

@@ -38,6 +38,7 @@ final class StatusCommand {
 
     /** The conditions that do not prevent a node from counting as successfully started. */
     private static final Set<String> TOLERATED_AT_START = Stream.of(
+                    Group.Condition.Kind.CERTIFICATE_EXPIRING,
                     Group.Condition.Kind.ENTRIES_OVERWRITTEN,
                     Group.Condition.Kind.MODEL_DEGRADED,
                     Group.Condition.Kind.NOT_VOTING,

@@ -27,13 +27,15 @@ class MetricCatalogueTest {
 
     /**
      * The metrics that the test's group does not have. The storage metrics exist only for groups with a log on disk,
-     * the retransmission counter only for Aeron, and the count of problems only if there are any.
+     * the retransmission counter only for Aeron, the expiry only with TLS, and the count of problems only if there are
+     * any.
      */
     private static final Set<String> ELSEWHERE = Set.of(
             "consort_node_problems",
             "consort_storage_log_bytes",
             "consort_storage_waiting_bytes",
-            "consort_transport_retransmissions_total");
+            "consort_transport_retransmissions_total",
+            "consort_transport_tls_expiry_timestamp_seconds");
 
     private SingleMemberGroup single;
 

@@ -197,6 +197,10 @@ public final class MetricCatalogue {
                     "consort_transport_retransmissions",
                     "retransmits.sent",
                     "Messages retransmitted because the network lost them (Aeron only)."),
+            gauge(
+                    "consort_transport_tls_expiry_timestamp_seconds",
+                    "tls.expiry.seconds",
+                    "When the certificate in use expires, in seconds since 1970."),
             gauge("consort_transport_memory_bytes", "memory.direct.bytes", "Memory used by network buffers."));
 
     private MetricCatalogue() {}

@@ -259,6 +259,7 @@ public final class LocalMember {
         into.put("recent.log.bytes", parts.retention.heldBytes());
         into.put("transfers.serving", parts.sponsor.transfers());
         parts.storage.describe(into);
+        parts.reporter.describe(into);
         parts.state
                 .findView()
                 .filter(view -> parts.state.isDurable())

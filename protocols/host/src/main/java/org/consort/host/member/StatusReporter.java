@@ -8,6 +8,7 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Group.Condition.Kind;
 import org.consort.GroupSettings;
+import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.base.metrics.Conditions;
@@ -40,6 +41,7 @@ final class StatusReporter implements MembershipListener {
     private final Conditions.Source storeNearlyFull;
     private final Conditions.Source securityTransition;
     private final Conditions.Source securityNotApplied;
+    private final TransportConditions transports;
     private boolean hasJoined;
 
     /** @param advice supplies advice for the operator on a stall, to be appended to its reason */
@@ -60,6 +62,7 @@ final class StatusReporter implements MembershipListener {
         this.storeNearlyFull = context.conditions().source(Kind.STORE_NEARLY_FULL);
         this.securityTransition = context.conditions().source(Kind.SECURITY_TRANSITION);
         this.securityNotApplied = context.conditions().source(Kind.SECURITY_NOT_APPLIED);
+        this.transports = new TransportConditions(context);
     }
 
     @Override
@@ -197,10 +200,19 @@ final class StatusReporter implements MembershipListener {
         storeNearlyFull.set(context.memory().warning());
     }
 
-    /** Reports a transition between security levels, and secrets that can't be applied. Called at every tick. */
+    /**
+     * Reports a transition between security levels, secrets that can't be applied, and certificates. Called at every
+     * tick.
+     */
     void checkSecurity() {
         securityTransition.set(context.security().transitionWarning());
         securityNotApplied.set(context.security().unappliedWarning());
+        transports.check();
+    }
+
+    /** Adds the statistics of the certificates. May be called on any thread. */
+    void describe(Statistics.Builder into) {
+        transports.describe(into);
     }
 
     /** Reports a stall as soon as it has lasted long enough. */

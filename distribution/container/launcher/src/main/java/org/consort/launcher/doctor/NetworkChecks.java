@@ -124,7 +124,15 @@ final class NetworkChecks {
         MemberId self = new MemberId(node.name(), System.currentTimeMillis() << RANDOM_BITS);
         Map<String, SeedProbe.Reply> replies;
         try {
-            replies = new TreeMap<>(SeedProbe.send(factory.get(), port, SeedProbe.request(group, self), others));
+            SeedProbe.Result result = SeedProbe.send(factory.get(), port, SeedProbe.request(group, self), others);
+            replies = new TreeMap<>(result.replies());
+            // A running container reports its certificate itself.
+            if (!node.runs()) {
+                result.conditions().stream()
+                        .map(condition -> new Finding(condition.message(), RunningChecks.RENEW))
+                        .filter(finding -> !found.contains(finding))
+                        .forEach(found::add);
+            }
         } catch (IllegalArgumentException | IllegalStateException | UncheckedIOException e) {
             found.add(new Finding(
                     String.valueOf(e.getMessage()),
@@ -185,13 +193,23 @@ final class NetworkChecks {
                             "the node at " + address + " is not compatible with this one: " + reply.why(),
                             "use the node's transport port in 'seeds', not its HTTP port; run the same version on both nodes;"
                                     + " and enable TLS on all nodes or on none"));
-                case DENIED -> denied(group, address);
+                case DENIED -> denied(group, address, reply.why());
                 case SELF, OTHER_MEMBER -> outcomes.add(there + reply.why());
             }
         });
     }
 
-    private void denied(CheckedNode.Group group, String address) {
+    private void denied(CheckedNode.Group group, String address, String why) {
+        CheckedNode.Port port = node.transports().get(group.transport());
+        if (port != null
+                && !port.settings().getOrDefault("tls.keystore", "").isBlank()
+                && (why.contains("certificate") || why.contains("TLS"))) {
+            found.add(new Finding(
+                    "no TLS connection to the node at " + address + " is possible: " + why,
+                    "check the dates, names and authorities of both nodes' certificates. This node's is "
+                            + port.settings().get("tls.keystore") + "; see docs/operations/tls.md"));
+            return;
+        }
         found.add(new Finding(
                 "the node at " + address + " denies this node access: "
                         + (group.isProtected()

@@ -18,6 +18,9 @@ import org.consort.launcher.client.AdminSocket;
 /** The problems that a running container reports, with remedies. */
 final class RunningChecks {
 
+    static final String RENEW =
+            "replace the files; a running node reads them within ten seconds. See docs/operations/tls.md";
+
     private static final String BRING_BACK =
             "bring the missing nodes back: start them, or repair their network or disks; see docs/operations/blocked-groups.md";
 
@@ -83,6 +86,8 @@ final class RunningChecks {
         return switch (code) {
             case "NOT_VOTING", "VOTER_MISSING" ->
                 Optional.of(new Finding(what, "'consort voters list' shows which voters are missing"));
+            case "CERTIFICATE_UNUSABLE", "CERTIFICATE_REJECTED", "CERTIFICATE_EXPIRING" ->
+                Optional.of(new Finding(String.valueOf(problem.get("message")), RENEW));
             case "RESCUE_FILE" -> Optional.of(new Finding(what, "see 'Rescue files' in docs/operations/backup.md"));
             default -> "NOTICE".equals(problem.get("severity")) ? Optional.empty() : Optional.of(finding(what));
         };

@@ -1,5 +1,6 @@
 package org.consort.launcher.doctor;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -8,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.host.base.security.GroupSecurity;
 import org.consort.host.base.security.SecuritySettings;
@@ -41,6 +43,14 @@ final class SeedProbe implements ChannelHandler {
      */
     record Reply(Optional<MemberId> member, Optional<ConnectFailure> refusal, String why) {}
 
+    /**
+     * What a probe has found.
+     *
+     * @param replies the results by address
+     * @param conditions what is wrong with this node's own certificate
+     */
+    record Result(Map<String, Reply> replies, List<Group.Condition> conditions) {}
+
     private final Set<String> addresses;
     private final Map<String, Reply> replies = new ConcurrentHashMap<>();
     private final CountDownLatch missing;
@@ -53,11 +63,10 @@ final class SeedProbe implements ChannelHandler {
     /**
      * Probes all addresses at the same time.
      *
-     * @return the results by address
      * @throws IllegalArgumentException if the transport refuses its settings
      * @throws java.io.UncheckedIOException if the transport can't open; the message gives the reason
      */
-    static Map<String, Reply> send(TransportFactory factory, CheckedNode.Port port, Protected request, Set<String> to)
+    static Result send(TransportFactory factory, CheckedNode.Port port, Protected request, Set<String> to)
             throws InterruptedException {
         Map<String, String> settings = new TreeMap<>(port.settings());
         settings.remove("name");
@@ -70,8 +79,8 @@ final class SeedProbe implements ChannelHandler {
             Channel channel = request.protection().apply(transport).open(request.channel(), probe);
             probe.missing.await(LONGEST_SECONDS, TimeUnit.SECONDS);
             channel.thread().execute(channel::close);
+            return new Result(Map.copyOf(probe.replies), transport.conditions());
         }
-        return Map.copyOf(probe.replies);
     }
 
     /**

@@ -1,5 +1,6 @@
 package org.consort.host.kernel.modules;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -114,6 +115,11 @@ public final class GroupModules {
     public Optional<Transport> installedTransport(String name) {
         return Optional.ofNullable(registry.openTransports().get(name))
                 .filter(transport -> security.exposure(name, transport).isEmpty());
+    }
+
+    /** Returns the node's open transports themselves, in the order of their names. */
+    public Collection<Transport> nodeTransports() {
+        return new TreeMap<>(registry.openTransports()).values();
     }
 
     /** Returns true if the given transport still uses a version that is no longer installed. */
