@@ -33,6 +33,7 @@ module org.consort.api {
             org.consort.memory,
             org.consort.models,
             org.consort.objects,
+            org.consort.quorum,
             org.consort.scheduler,
             org.consort.services,
             org.consort.tcp,

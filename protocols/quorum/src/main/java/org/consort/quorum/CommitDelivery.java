@@ -3,6 +3,7 @@ package org.consort.quorum;
 import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.internal.InvariantViolation;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.GatedContext;
 import org.consort.spi.protocol.VoterSet;
@@ -161,6 +162,8 @@ final class CommitDelivery {
         boolean any = false;
         while (delivered < committed && !host.isOut() && !host.isOver()) {
             LogEntry entry = log.at(++delivered);
+            InvariantViolation.check(
+                    entry.index() == nextIndex, "index %d is delivered in place of %d", entry.index(), nextIndex);
             nextIndex = entry.nextIndex();
             any = true;
             if (durable.isDurable() && !host.isShut() && entry.term() != log.termAt(delivered - 1)) {

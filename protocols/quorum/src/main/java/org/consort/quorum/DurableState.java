@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.GatedContext;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +121,11 @@ final class DurableState {
 
     /** Stores all records that a restart needs in order to continue from the currently delivered state. */
     void checkpoint(TermState term, RaftLog log, CommitDelivery delivery) {
+        InvariantViolation.check(
+                log.held() <= delivery.delivered(),
+                "a checkpoint begins at %d, after the state at %d",
+                log.held(),
+                delivery.delivered());
         LogBase base = log.baseAfter(log.held());
         LogRecords.head(
                 record.clear(),
@@ -157,6 +163,9 @@ final class DurableState {
             return;
         }
         if (term.number() != termStored || !Optional.ofNullable(voteStored).equals(term.vote())) {
+            InvariantViolation.check(
+                    term.number() >= termStored, "term %d is stored after term %d", term.number(), termStored);
+            InvariantViolation.check(term.number() > termStored || voteStored == null, "a second vote in one term");
             LogRecords.term(record.clear(), term);
             put();
             remember(term);
@@ -165,6 +174,8 @@ final class DurableState {
             commitDueNanos = Math.min(commitDueNanos, nowNanos + COMMIT_DELAY_NANOS);
         } else if (committed > commitStored) {
             commitDueNanos = Long.MAX_VALUE;
+            InvariantViolation.check(
+                    committed <= last, "position %d is committed, but the records end at %d", committed, last);
             commitStored = committed;
             record.clear().putByte(LogRecords.COMMIT).putLong(committed);
             put();
@@ -187,6 +198,10 @@ final class DurableState {
     void stored(long token) {
         while (!due.isEmpty() && due.element().token <= token) {
             PendingSync done = due.remove();
+            InvariantViolation.check(
+                    done.position >= stable, "position %d is stable after position %d", done.position, stable);
+            InvariantViolation.check(
+                    done.position <= last, "position %d is stable, but the records end at %d", done.position, last);
             stable = done.position;
             stableTermChanges = done.term;
             stableBytes = done.bytes;

@@ -2,6 +2,7 @@ package org.consort.quorum;
 
 import org.consort.Delivery;
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 
 /**
  * The follower role of Raft, which appends the leader's entries to this member's log (§3.5) and sends at most one
@@ -140,6 +141,8 @@ final class Follower {
     /** Acknowledges the entries that are stable at this member (§3.8). Called at the end of each burst. */
     void burstEnd(MemberId leader) {
         long stable = Math.min(matched, Math.max(held(), context.durable().stable()));
+        InvariantViolation.check(
+                stable <= log.last(), "position %d is acknowledged, but the log ends at %d", stable, log.last());
         if ((answerDue || stable > acknowledged)
                 && stable >= 0
                 && context.sender()
@@ -169,6 +172,7 @@ final class Follower {
     }
 
     private void overwrite(long from) {
+        InvariantViolation.check(!context.term().isLeading(), "a leader overwrites its own log");
         for (long position = from; context.durable().isDurable() && position <= log.last(); position++) {
             LogEntry entry = log.at(position);
             if (entry.content() instanceof EntryContent.BlockEntry old

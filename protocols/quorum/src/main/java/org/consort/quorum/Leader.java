@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.consort.Member;
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 import org.consort.spi.Frame;
 import org.consort.spi.transport.Channel;
 
@@ -59,6 +60,8 @@ final class Leader implements VotePredicate {
         this.term = context.term().number();
         this.heartbeats = new LeaderHeartbeats(context, targets, timer, nowNanos);
         refresh();
+        InvariantViolation.check(
+                log.lastTerm() < term, "term %d begins after an entry of term %d", term, log.lastTerm());
         log.append(term, EntryContent.NoOp.AT_ALL);
         first = log.last();
         window = new ReplicationWindow(log, delivery.committed());
@@ -120,6 +123,11 @@ final class Leader implements VotePredicate {
 
     /** Appends a log entry that is not a block of messages, such as a view or a no-op. */
     void append(EntryContent content) {
+        InvariantViolation.check(
+                context.term().number() == term,
+                "the leader of term %d appends in term %d",
+                term,
+                context.term().number());
         log.append(term, content);
         window.releaseAll();
         refresh();
@@ -249,6 +257,11 @@ final class Leader implements VotePredicate {
         for (Progress other : targets) {
             best = better(other.matched(), best);
         }
+        InvariantViolation.check(
+                best == delivery.committed() || log.termAt(best) == term,
+                "position %d of an earlier term is committed by counting, in term %d",
+                best,
+                term);
         // Commit no further than the new view for now. With a log in memory, the joiners of a view become voters as
         // soon as that view is committed, so their votes count for the entries after it.
         if (log.isAdmitting()) {
@@ -375,6 +388,29 @@ final class Leader implements VotePredicate {
         reportStuckFollowers(isAnswered);
     }
 
+    /** Checks this leader's record of its followers against its log. */
+    void checkInvariants() {
+        InvariantViolation.check(log.lastTerm() == term, "the log of term %d ends in term %d", term, log.lastTerm());
+        InvariantViolation.check(
+                window.released() <= log.last(),
+                "position %d is released, but the log ends at %d",
+                window.released(),
+                log.last());
+        for (Progress other : targets) {
+            InvariantViolation.check(other.seat() != context.seat(), "a leader replicates to itself");
+            InvariantViolation.check(
+                    other.matched() < other.next(),
+                    "a follower has %d, but is sent %d next",
+                    other.matched(),
+                    other.next());
+            InvariantViolation.check(
+                    other.next() <= log.last() + 1,
+                    "a follower is sent %d next, but the log ends at %d",
+                    other.next(),
+                    log.last());
+        }
+    }
+
     /** Resets the idle count, so that the leader resumes or continues sending heartbeats. */
     void wake() {
         idleBeats = 0;
@@ -476,6 +512,7 @@ final class Leader implements VotePredicate {
     }
 
     private boolean send(Progress other, long last, AppendEntries.Marks marks) {
+        InvariantViolation.check(context.durable().isTermStable(), "a leader sends entries before its term is on disk");
         Frame frame = context.sender().begin(MessageKind.APPEND);
         int entries = AppendEntries.write(frame, log, other, last, marks);
         Channel.Offer offer = context.host().send(other.id(), frame);

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +166,7 @@ final class LeaderElection {
      * on are final.
      */
     void burstEnd() {
+        InvariantViolation.check(context.durable().isTermStable(), "a vote is sent before it is on disk");
         for (PendingResponse answer : pendingResponses) {
             context.sender().vote(answer.to(), !answer.isPreVote(), answer.granted(), answer.requestTerm());
         }

@@ -1,6 +1,7 @@
 package org.consort.quorum;
 
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 
 /**
  * The leader's record of the replication state of one follower: how far its log matches, and which entries are in
@@ -124,6 +125,7 @@ final class Progress {
 
     /** Records the follower's acknowledgement that it holds all entries up to a position. */
     void appended(long upTo, long answeredRound, RaftLog log) {
+        InvariantViolation.check(upTo <= log.last(), "a follower has %d, but the log ends at %d", upTo, log.last());
         round = Math.max(round, answeredRound);
         for (long position = Math.max(matched, log.base().position()) + 1; position <= upTo; position++) {
             inFlightBytes -= position < next ? log.at(position).bytes() : 0;
@@ -193,6 +195,8 @@ final class Progress {
     }
 
     void sent(int entries, long bytes, long committed) {
+        InvariantViolation.check(!waiting, "a follower is sent more while a probe is unanswered");
+        InvariantViolation.check(entries == 0 || !notStarted, "a follower without a base is sent entries");
         next += entries;
         inFlightBytes += bytes;
         knownCommitted = committed;

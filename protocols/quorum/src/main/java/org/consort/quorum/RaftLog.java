@@ -4,6 +4,7 @@ import java.util.List;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
+import org.consort.internal.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +60,7 @@ final class RaftLog {
 
     /** Starts the log of a joiner at the base that the leader has sent. */
     void begin(LogBase known, SequenceNumbers upToThere) {
+        InvariantViolation.check(size == 0, "a log of %d entries begins again at %d", size, known.position());
         base = known;
         view = known.view();
         committed = known.position();
@@ -217,6 +219,8 @@ final class RaftLog {
 
     /** Appends an entry. The slab of a block is retained. */
     LogEntry append(long term, EntryContent content) {
+        InvariantViolation.check(!base.isUnknown(), "an entry is appended to a log without a base");
+        InvariantViolation.check(term >= lastTerm(), "an entry of term %d follows term %d", term, lastTerm());
         LogEntry entry = new LogEntry(term, nextIndex(), content);
         if (size == ring.length) {
             grow();
@@ -242,6 +246,7 @@ final class RaftLog {
 
     /** Records that all entries up to a position are committed. */
     void committed(long upTo) {
+        InvariantViolation.check(upTo <= last(), "position %d is committed, but the log ends at %d", upTo, last());
         boolean isChanging = viewAt > committed;
         committed = Math.max(committed, upTo);
         if (isChanging) {
@@ -259,6 +264,7 @@ final class RaftLog {
 
     /** Removes all entries from a position on, since the log of another leader differs there. */
     void truncate(long from) {
+        InvariantViolation.check(from > committed, "the log is cut at %d, but is committed up to %d", from, committed);
         boolean rescan = viewAt >= from || configAt >= from;
         while (last() >= from) {
             LogEntry entry = at(last());
@@ -283,6 +289,8 @@ final class RaftLog {
      */
     void compact(long upTo, long limitBytes) {
         long to = Math.min(upTo, last());
+        InvariantViolation.check(
+                to <= committed, "the log is compacted up to %d, but committed up to %d", to, committed);
         while (base.position() < to) {
             if (durable.isDurable() && isAnyOutside() && bytes + (long) size * ENTRY_BYTES <= limitBytes / 8 * 5) {
                 detach(to);

@@ -7,6 +7,7 @@ import org.consort.MemberId;
 import org.consort.Statistics;
 import org.consort.View;
 import org.consort.VoterId;
+import org.consort.internal.InvariantViolation;
 import org.consort.spi.MalformedException;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.EpochStart;
@@ -254,11 +255,54 @@ final class RaftMachine {
     void advance(long nowNanos) {
         if (!context.host().isOut()) {
             step(nowNanos);
+            assert context.host().isOut() || invariantsHold();
         }
         if (durable.isDurable() && (context.host().isOut() || context.host().isOver())) {
             // Write the commit position now, because the host may not call flush again.
             durable.flush(term, delivery.committed());
         }
+    }
+
+    /**
+     * Checks how the parts have to agree after each input, and returns true or throws. It visits every follower, so it
+     * runs only if the JVM's assertions are enabled.
+     */
+    private boolean invariantsHold() {
+        long committed = delivery.committed();
+        long delivered = delivery.delivered();
+        InvariantViolation.check(
+                log.base().position() <= delivered,
+                "the log begins after %d, but is delivered up to %d",
+                log.base().position(),
+                delivered);
+        InvariantViolation.check(
+                delivered <= committed, "delivered up to %d, committed up to %d", delivered, committed);
+        InvariantViolation.check(
+                committed <= log.last(), "committed up to %d, but the log ends at %d", committed, log.last());
+        InvariantViolation.check(
+                log.lastTerm() <= term.number(), "an entry of term %d in term %d", log.lastTerm(), term.number());
+        InvariantViolation.check(
+                log.view().number() >= delivery.view().number(),
+                "the log ends in view %d, but view %d is delivered",
+                log.view().number(),
+                delivery.view().number());
+        InvariantViolation.check(
+                log.bytes() >= 0 && pendingBlocks.bytes() >= 0,
+                "%d bytes in the log, %d pending",
+                log.bytes(),
+                pendingBlocks.bytes());
+        InvariantViolation.check(
+                !durable.isDurable() || durable.stable() <= log.last(),
+                "stable up to %d, but the log ends at %d",
+                durable.stable(),
+                log.last());
+        InvariantViolation.check(
+                term.isLeading() == term.isLedBy(context.self()), "the role and the leader of the term disagree");
+        InvariantViolation.check(term.isLeading() == (leader != null), "the state of a leader does not match the role");
+        if (leader != null) {
+            leader.checkInvariants();
+        }
+        return true;
     }
 
     private void step(long nowNanos) {

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 
 /**
  * Implements linearizable reads without a log entry (§6.4). The leader records the commit position, confirms with a
@@ -109,6 +110,8 @@ final class ReadIndex {
             if (next.position() > delivery.committed() || !leader.isConfirmed(next.round())) {
                 return;
             }
+            InvariantViolation.check(
+                    leader.isEstablished(), "a leader answers a read before it has committed in its term");
             each.remove();
             if (next.from().equals(context.self())) {
                 onResponse(next.token(), next.position());

@@ -1,5 +1,7 @@
 package org.consort.quorum;
 
+import org.consort.internal.InvariantViolation;
+
 /**
  * Limits how far beyond the commit position the leader may replicate. The limit is about the amount that the group can
  * commit in one round trip plus 100 ms. The members' send windows usually keep the traffic below this limit. But each
@@ -65,8 +67,10 @@ final class ReplicationWindow {
 
     /** Records a new commit position. Must be called before the log can be compacted up to that position. */
     void commit(long position) {
+        InvariantViolation.check(position > committed, "position %d is committed after %d", position, committed);
         long bytes = log.bytes(committed + 1, (int) (Math.min(position, released) - committed));
         inFlightBytes -= bytes;
+        InvariantViolation.check(inFlightBytes >= 0, "%d bytes are in flight at position %d", inFlightBytes, position);
         recentBytes += bytes;
         committed = position;
         released = Math.max(released, position);

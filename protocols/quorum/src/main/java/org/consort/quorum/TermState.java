@@ -4,6 +4,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.MemberId;
+import org.consort.internal.InvariantViolation;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +80,7 @@ final class TermState {
      * election.
      */
     void open(MemberId first, boolean self) {
+        InvariantViolation.check(number == 0, "the first term is opened twice");
         number = 1;
         vote = first;
         leader = first;
@@ -128,6 +130,7 @@ final class TermState {
      * {@linkplain #endPreVote ended}, because the leader may be able to send frames but not to receive any.
      */
     void follow(MemberId other) {
+        InvariantViolation.check(!isLeading(), "a leader follows another leader of its term");
         role = role == Role.PRE_CANDIDATE ? role : Role.FOLLOWER;
         leader = other;
     }
@@ -137,11 +140,13 @@ final class TermState {
     }
 
     void becomePreCandidate() {
+        InvariantViolation.check(!isLeading(), "a leader becomes a pre-candidate");
         role = Role.PRE_CANDIDATE;
         leader = null;
     }
 
     void becomeCandidate(MemberId self) {
+        InvariantViolation.check(!isLeading(), "a leader becomes a candidate");
         long hash = (self.incarnation() * 31 + self.name().hashCode()) * 0x9E3779B97F4A7C15L >>> Long.SIZE - TAG_BITS;
         number = (untagged(number) + 1 << tagBits) + hash % (1L << tagBits);
         vote = self;
@@ -150,6 +155,8 @@ final class TermState {
     }
 
     void becomeLeader(MemberId self) {
+        InvariantViolation.check(self.equals(vote), "a member leads a term in which it has not voted for itself");
+        InvariantViolation.check(!isLeading(), "a term is won twice");
         role = Role.LEADER;
         leader = self;
     }

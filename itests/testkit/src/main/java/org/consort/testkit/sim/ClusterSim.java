@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.GroupSettings;
@@ -204,8 +205,12 @@ public final class ClusterSim {
         try {
             return sim.live();
         } catch (RuntimeException | Error e) {
+            Throwable origin = e;
+            while (origin.getCause() != null) {
+                origin = origin.getCause();
+            }
             sim.fail("threw " + e + " at "
-                    + List.of(e.getStackTrace()).subList(0, Math.min(14, e.getStackTrace().length)));
+                    + Stream.of(origin.getStackTrace()).limit(14).toList());
             return sim.result();
         } finally {
             RunCleanup.delete(sim.files);

@@ -17,6 +17,7 @@ import org.consort.host.base.runtime.CrashReporter;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.runtime.Environment;
+import org.consort.host.base.runtime.Invariants;
 
 /** The environment of a simulated process: simulated threads, virtual time, seeded randomness. */
 final class SimEnvironment implements Environment {
@@ -110,6 +111,11 @@ final class SimEnvironment implements Environment {
     @Override
     public Map<String, List<?>> suspendedGroups() {
         return process.suspendedGroups;
+    }
+
+    @Override
+    public void watch(Invariants member) {
+        process.invariants.watch(member);
     }
 
     @Override

@@ -24,6 +24,8 @@ final class SimProcess {
     /** See {@link org.consort.host.base.runtime.Environment#suspendedGroups}. */
     final Map<String, List<?>> suspendedGroups = new LinkedHashMap<>();
 
+    final InvariantMonitor invariants = new InvariantMonitor();
+
     private final SimContext context;
     private final String name;
     private final List<SimThread> simThreads = new ArrayList<>();
@@ -133,7 +135,12 @@ final class SimProcess {
 
     /** A new thread of this process. */
     SimThread simThread(Runnable burstEnd) {
-        SimThread simThread = new SimThread(context.clock, burstEnd);
+        SimThread simThread = new SimThread(context.clock, () -> {
+            burstEnd.run();
+            if (runs()) {
+                invariants.afterStep();
+            }
+        });
         simThreads.add(simThread);
         return simThread;
     }

@@ -140,6 +140,9 @@ final class CommonWork implements DutyCycle.Work {
         parts.storage.tick(now);
         parts.replicas.tick(now);
         parts.recovery.tick(now).ifPresent(source -> parts.joiner.catchUp(source, now));
+        if (context.hasEnded()) {
+            return;
+        }
         parts.reads.tick(now);
         parts.direct.tick(now);
         parts.crashReports.tick(now);

@@ -1,7 +1,7 @@
 package org.consort.host.member;
 
-import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.internal.InvariantViolation;
 
 /**
  * Drives a member's work on the group's thread. Frames and events are handled as they arrive. At the end of each burst

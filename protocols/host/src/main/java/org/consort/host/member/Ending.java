@@ -92,6 +92,7 @@ final class Ending {
                 parts.protocolUpdate::close,
                 parts.transportUpdate::close,
                 () -> parts.crashReports.close(hasLeft),
+                parts.sender::close,
                 parts.paths::close,
                 // The last step waits for a running restore, so that the next incarnation's state machines are created
                 // only when nothing uses the current ones.

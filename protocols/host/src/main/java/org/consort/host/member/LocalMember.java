@@ -96,6 +96,7 @@ public final class LocalMember {
     /** Starts the member once its first channel is open: reads its files from disk, and then searches for the group. */
     void start() {
         context.status().started(context.executor(), parts.models::conditions);
+        context.environment().watch(new MemberInvariants(parts));
         owner.memberCreated(this);
         parts.crashReports.begin();
         parts.recovery.begin();

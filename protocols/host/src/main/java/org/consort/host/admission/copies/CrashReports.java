@@ -34,6 +34,7 @@ import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.state.MissingMembers;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -466,6 +467,7 @@ public final class CrashReports implements MembershipListener {
     }
 
     private void write() {
+        InvariantViolation.check(!closed, "a member that has ended stores its last view");
         changed = true;
         if (writing) {
             return;

@@ -46,6 +46,7 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -224,6 +225,7 @@ public final class Joiner {
     }
 
     private void accepted(Seed seed, MemberId by, JoinResponse response) {
+        InvariantViolation.check(receiver == null, "a second state transfer begins");
         LOG.info("group={} member={} sponsor={}", context.name(), context.self(), by);
         retainedRestart.refuseForce(by + " is in the group, and is admitting this node");
         if (context.notes().hasBackup() && !recovery.hasLog()) {

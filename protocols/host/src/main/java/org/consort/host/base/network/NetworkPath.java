@@ -123,4 +123,8 @@ public final class NetworkPath {
     public String toString() {
         return transport + "@" + address;
     }
+
+    public boolean isClosed() {
+        return closed;
+    }
 }

@@ -69,6 +69,9 @@ public interface Environment {
      */
     default void runWhenIdle(Runnable task) {}
 
+    /** Offers the invariants of a new member. A simulation checks them after each step; a real node ignores them. */
+    default void watch(Invariants member) {}
+
     /** Waits until a future completes, or the time is up. Never throws. */
     void await(CompletableFuture<?> future, long limitNanos);
 

@@ -257,6 +257,9 @@ public final class GroupRecovery implements MembershipListener {
                     "the records in " + storage.disk().where() + " are intact, but can't be decoded: " + e.getMessage()
                             + "; was a log file deleted, or were they written by another version?");
         }
+        if (context.hasEnded()) {
+            return;
+        }
         if (!state.isComplete()) {
             context.notes().distrust(true);
         }

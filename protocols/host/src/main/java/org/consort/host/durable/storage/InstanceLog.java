@@ -2,8 +2,8 @@ package org.consort.host.durable.storage;
 
 import java.util.Optional;
 import java.util.function.LongSupplier;
-import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.kernel.epochs.RecordLog;
+import org.consort.internal.InvariantViolation;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.DurableProtocol;
 

@@ -21,6 +21,7 @@ import org.consort.host.kernel.epochs.LogStore;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.Protocol;
@@ -102,6 +103,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      * @return a future that completes on the group's thread, with the reason if the disk can't be written
      */
     public CompletableFuture<Optional<String>> prepareFirstLog(FirstLog log) {
+        InvariantViolation.check(!context.hasEnded(), "a member that has ended prepares a log");
         CompletableFuture<Optional<String>> failure = new CompletableFuture<>();
         Consumer<String> fail = why -> context.execute(() -> failure.complete(Optional.of(why)));
         context.environment()
@@ -190,12 +192,14 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      * @param last the start of the log's last epoch
      */
     public void reopen(EpochLogFiles files, long snapshotBytes, EpochBoundary last) {
+        InvariantViolation.check(present == null, "a log is reopened while another is open");
         EpochLog epochLog = new EpochLog(files.lastGeneration(), folder, this);
         epochLog.resumeAfter(files);
         begin(epochLog, last, false).reserveSpace(snapshotBytes);
     }
 
     private LogCompactor begin(EpochLog epochLog, EpochBoundary last, boolean continues) {
+        InvariantViolation.check(!context.hasEnded(), "a member that has ended opens a log");
         logs.add(epochLog);
         lastEpoch = last;
         present = new LogCompactor(context, disk, epochLog, continues, epochStored);
@@ -276,6 +280,11 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         return present != null;
     }
 
+    /** Returns true if any log, also one of a past epoch, can still write records. */
+    public boolean hasOpenLog() {
+        return !logs.isEmpty();
+    }
+
     /** Returns true if a log is open, but the protocol instance that is to write to it does not exist yet. */
     public boolean isAwaited() {
         return present != null && current == null;
@@ -293,6 +302,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
 
     /** Stops writing like {@link #suspend}, and marks the files as {@link LogFiles#ABANDONED}. */
     public void abandon() {
+        InvariantViolation.check(!context.hasEnded(), "a member that has ended abandons its log");
         suspend();
         context.executors().storage().execute(() -> {
             try {
@@ -365,6 +375,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      * Deletes the log on disk, because the group now runs in memory. An epoch log that begins later is not affected.
      */
     private void dropAll() {
+        InvariantViolation.check(present == null, "the log of a durable group is deleted");
         isObsolete = false;
         LOG.warn(
                 "CONSORT-H413 group={} the group's stack keeps no log, so the log in {} is deleted. The group loses its"
@@ -383,6 +394,7 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
      * the snapshots of earlier epochs, and before those of later epochs.
      */
     private void drop(Deletion deletion) {
+        InvariantViolation.check(!context.hasEnded(), "a member that has ended deletes files");
         context.executors().transfer().execute(() -> {
             try {
                 deletion.run();

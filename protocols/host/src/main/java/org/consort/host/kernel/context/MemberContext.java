@@ -3,6 +3,7 @@ package org.consort.host.kernel.context;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,6 +20,7 @@ import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.security.GroupSecurity;
 import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.ProtocolGuard;
+import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +65,7 @@ public final class MemberContext {
     private String ejection = "";
     private String failedAt = "";
     private @Nullable Throwable failure;
+    private @Nullable Throwable bug;
 
     /** @param path the member's first network path, on whose thread the member starts to run */
     public MemberContext(GroupContext group, MemberId self, NetworkPath path, Lifecycle lifecycle) {
@@ -71,7 +74,12 @@ public final class MemberContext {
         this.executor =
                 new MemberExecutor(path.channel.thread(), task -> guarded("a task on the group's thread", task));
         this.lifecycle = lifecycle;
-        this.guard = new ProtocolGuard(lifecycle::protocolThrew);
+        this.guard = new ProtocolGuard((factory, cause) -> {
+            if (bug == null && cause instanceof InvariantViolation) {
+                bug = cause;
+            }
+            lifecycle.protocolThrew(factory, cause);
+        });
     }
 
     // ---- identity, time and thread
@@ -172,6 +180,9 @@ public final class MemberContext {
 
     /** Logs an exception, and ends this member because of it. Never throws. */
     public void fail(String what, Throwable cause) {
+        if (bug == null && (cause instanceof InvariantViolation || hasEnded())) {
+            bug = cause;
+        }
         failedAt = what;
         failure = cause;
         try {
@@ -183,6 +194,16 @@ public final class MemberContext {
             failure = null;
             LOG.error("CONSORT-H107 group={} member={} failed to shut down cleanly", name(), self(), second);
         }
+    }
+
+    /** Returns true if this member has failed, but has lacked the memory to end so far. */
+    public boolean isFailing() {
+        return failure != null && !hasEnded();
+    }
+
+    /** Returns the first failed assertion, or exception from code that has carried on after this member had ended. */
+    public Optional<Throwable> bug() {
+        return Optional.ofNullable(bug);
     }
 
     /**
@@ -308,9 +329,13 @@ public final class MemberContext {
 
     // ---- what users see
 
-    /** Reports why the node is not in the group yet. */
+    /**
+     * Reports why the node is not in the group yet, unless this member has ended and the status is no longer its own.
+     */
     public void explain(String why) {
-        status().state(Group.State.JOINING, why);
+        if (!hasEnded()) {
+            status().state(Group.State.JOINING, why);
+        }
     }
 
     /** Returns the registry in which the member's components raise status conditions. */

@@ -17,13 +17,13 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.base.network.FrameOrigin;
 import org.consort.host.base.network.NetworkPath;
-import org.consort.host.base.runtime.InvariantViolation;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.kernel.modules.GuardedProtocol;
 import org.consort.host.kernel.modules.HostContext;
 import org.consort.host.kernel.modules.ProtocolGuard;
 import org.consort.host.kernel.modules.ProtocolStandIn;
 import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.internal.InvariantViolation;
 import org.consort.spi.Frame;
 import org.consort.spi.protocol.Block;
 import org.consort.spi.protocol.DurableProtocol;
@@ -275,6 +275,7 @@ public final class Epochs {
 
     /** Starts the first protocol instance that this member runs. */
     public void begin(ResolvedStack stack, EpochStart epochStart, long nowNanos) {
+        InvariantViolation.check(current == null, "epoch %d begins while epoch %d runs", epochStart.epoch(), number());
         dropPrepared();
         Epoch first = newEpoch(stack, epochStart.epoch(), epochStart.view());
         current = first;
@@ -293,6 +294,7 @@ public final class Epochs {
             Member process,
             Function<DurableProtocol, ? extends RecordLog> open,
             long nowNanos) {
+        InvariantViolation.check(current == null, "epoch %d is resumed while epoch %d runs", start.epoch(), number());
         Epoch made = newEpoch(stack, start.epoch(), start.view());
         made.create();
         made.epochLog = open.apply(made.durable());
@@ -415,6 +417,7 @@ public final class Epochs {
         old.deliveredTooLate.clear();
         retired.add(old);
         Epoch next = prepared != null ? prepared : newEpoch(stack, old.number + 1, view);
+        InvariantViolation.check(next.number == old.number + 1, "epoch %d follows epoch %d", next.number, old.number);
         prepared = null;
         current = next;
         start(

@@ -24,6 +24,7 @@ import org.consort.host.kernel.peers.Peer;
 import org.consort.host.kernel.peers.Peers;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.kernel.submission.SubmissionQueue;
+import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.protocol.DurableProtocol;
 import org.consort.spi.protocol.EpochStart;
@@ -146,6 +147,7 @@ public final class Membership {
 
     /** See {@link Epochs#restart}. */
     public void resumeProtocol(EpochStart start, Function<DurableProtocol, ? extends RecordLog> open) {
+        InvariantViolation.check(context.phase() == Phase.RECOVERING, "a protocol is resumed outside a recovery");
         epochs.restart(state.stack(), start, context.introduction(), open, context.now());
     }
 
@@ -205,6 +207,13 @@ public final class Membership {
     }
 
     private void start(View view, long epoch, boolean isAdmitted) {
+        InvariantViolation.check(!context.hasEnded(), "a member that has ended enters a view");
+        InvariantViolation.check(view.contains(context.self()), "a member begins in a view without it");
+        InvariantViolation.check(
+                view.index() == state.lastIndex(),
+                "a first view at %d, after entry %d",
+                view.index(),
+                state.lastIndex());
         context.enter(Phase.SERVING);
         peers.enter(view, context.now());
         peers.all().forEach(Peer::resetReported);
@@ -227,6 +236,8 @@ public final class Membership {
     /** Applies a view that the protocol has installed, and notifies the listeners. */
     public void install(View view) {
         View before = state.view();
+        InvariantViolation.check(
+                view.number() > before.number(), "view %d after view %d", view.number(), before.number());
         applier.install(view);
         List<String> lost = peers.enter(view, context.now());
         LOG.info(
@@ -256,6 +267,7 @@ public final class Membership {
      * current view.
      */
     public void beginEpoch(Cause cause, long nowNanos) {
+        InvariantViolation.check(context.isServing(), "a node that is not a member begins an epoch");
         epochs.advance(state.stack(), state.view(), state.lastIndex(), nowNanos);
         for (MembershipListener listener : listeners) {
             listener.epochBegan(state.view(), cause);

@@ -20,6 +20,8 @@ public final class FrameSender {
     private final Peers peers;
     private final long timeoutNanos;
     private final Frame frame = new Frame();
+    private boolean isClosed;
+    private boolean hasSentAfterClose;
 
     /** @param timeoutNanos how long a frame may wait for room before it is dropped */
     public FrameSender(Peers peers, long timeoutNanos) {
@@ -32,6 +34,7 @@ public final class FrameSender {
      * has room.
      */
     public boolean send(MemberId to, int kind, ByteWriter body, long nowNanos) {
+        hasSentAfterClose |= isClosed;
         Peer peer = peers.find(to);
         Offer offer = peer == null || flush(peer, nowNanos) ? offer(to, kind, body.buffer(), nowNanos) : Offer.BUSY;
         if (offer == Offer.BUSY && peer != null) {
@@ -43,6 +46,7 @@ public final class FrameSender {
 
     /** Sends a chunk of a state transfer. Returns false if it was not accepted, and has to be sent again. */
     public boolean chunk(MemberId to, long transfer, Chunk chunk, long nowNanos) {
+        hasSentAfterClose |= isClosed;
         Peer peer = peers.find(to);
         if (peer != null && !flush(peer, nowNanos)) {
             return false;
@@ -80,6 +84,7 @@ public final class FrameSender {
      * be sent again.
      */
     public boolean direct(MemberId to, Frame filled, long nowNanos) {
+        hasSentAfterClose |= isClosed;
         return protocol(to, peers.pathTo(to), filled, nowNanos) == Offer.ACCEPTED;
     }
 
@@ -113,6 +118,16 @@ public final class FrameSender {
                 send(peer.id, kind, body, nowNanos);
             }
         }
+    }
+
+    /** Records that the member has ended, and is closing its channels. */
+    public void close() {
+        isClosed = true;
+    }
+
+    /** Returns true if the host has tried to send after {@link #close}, which is a bug. */
+    public boolean hasSentAfterClose() {
+        return hasSentAfterClose;
     }
 
     private Offer offer(MemberId to, int kind, ByteBuffer body, long nowNanos) {

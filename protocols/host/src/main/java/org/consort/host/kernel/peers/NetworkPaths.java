@@ -173,6 +173,11 @@ public final class NetworkPaths {
         return !left.isEmpty();
     }
 
+    /** Returns true if all channels are closed. */
+    public boolean isClosed() {
+        return open.values().stream().allMatch(NetworkPath::isClosed);
+    }
+
     /**
      * Completes a migration once all members have moved. Closes the links with them on the previous paths, and moves
      * this member to the thread of the main path.

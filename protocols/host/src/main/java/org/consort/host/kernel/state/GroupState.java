@@ -32,6 +32,7 @@ import org.consort.host.kernel.log.SubmissionIds;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.peers.NetworkPaths;
+import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -456,6 +457,7 @@ public final class GroupState implements GroupSnapshot.Source {
      * can't run with it.
      */
     public Optional<String> adopt(GroupSnapshot.Head head) {
+        InvariantViolation.check(!context.isServing() && !hasProtocol(), "a snapshot replaces a state that is in use");
         Optional<String> missing = machines().check(VersionLevels.of(head)).or(() -> adoptStack(head.stack()));
         if (missing.isPresent()) {
             return missing;
@@ -504,6 +506,7 @@ public final class GroupState implements GroupSnapshot.Source {
      * can't run that stack.
      */
     public Optional<String> followChange() {
+        InvariantViolation.check(!hasProtocol(), "the state leaves the epoch of a running protocol");
         StackVote.Decision.Change change = vote.takeDecided().orElseThrow();
         adoptedEpoch++;
         applier.moved(change.moved(view()));
