@@ -9,8 +9,11 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.consort.View;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.wire.LogPosition;
@@ -24,13 +27,19 @@ import org.consort.host.kernel.log.Lineage;
 import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.host.kernel.state.GroupState;
+import org.consort.host.retained.RetainedStage.BesideLog;
+import org.consort.host.retained.RetainedStage.Cached;
+import org.consort.host.retained.RetainedStage.Copy;
+import org.consort.host.retained.RetainedStage.Held;
+import org.consort.host.retained.RetainedStage.Lost;
+import org.consort.host.retained.RetainedStage.Ranked;
+import org.consort.host.retained.RetainedStage.Spare;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.Timelines;
 import org.consort.spi.protocol.UndeliveredTail;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -42,7 +51,8 @@ import org.slf4j.Logger;
  * the log. While the code of a node is restarted, the copy is kept as a {@link SuspendedState}, and between two
  * processes as a {@link SavedCopy}.
  *
- * <p>Used on the group's thread; the state itself is written and read on the transfer executor.
+ * <p>{@link RetainedStage} lists the stages. Used on the group's thread; the state itself is written and read on the
+ * transfer executor.
  */
 public final class RetainedState {
 
@@ -59,46 +69,16 @@ public final class RetainedState {
 
     private final GroupContext groupContext;
     private final Consumer<LocalSnapshot> rescue;
-    private volatile long index;
-    private volatile long timeline;
 
-    /**
-     * The undelivered entries that the protocol held after {@link #index}. They are kept because a member that has died
-     * may have acknowledged them.
-     */
-    private UndeliveredTail tail = UndeliveredTail.NONE;
+    /** Is replaced only under this object's lock, because a copy fails on the transfer executor. */
+    private volatile RetainedStage stage = RetainedStage.NONE;
 
-    /** The index by which this copy is ranked against the copies of other nodes; see {@link #deferTo}. */
-    private long rank;
-
-    private long epoch;
-    private volatile String protocol = "";
-    private long number;
-    private long digest;
-    private long origin;
-    private long next;
+    // These three outlast a copy that is replaced or lost, and end with discard().
     private volatile Set<String> others = Set.of();
     private volatile String report = "";
-    private volatile @Nullable LocalSnapshot copy;
-    private volatile LogPosition position = LogPosition.NONE;
-    private AtomicBoolean distrusted = new AtomicBoolean();
-
-    /** True if the current state machines have continued from the copy, and so have newer state than the copy. */
-    private volatile boolean isResumed;
-
-    /** True if the copy is a spare for a durable group whose protocol may be unable to read the log. */
-    private volatile boolean isSpare;
-
-    /** True if the group had not ordered any user entry when the state was retained. */
-    private volatile boolean isEmpty;
-
-    /** True if the copy is already saved in a rescue file, or the next node is responsible for saving it. */
-    private volatile boolean isRescued;
-
     private boolean wasSuspended;
-    private SavedCopy.Parting parting = SavedCopy.Parting.UNKNOWN;
+
     private volatile boolean hasReadFiles;
-    private volatile String failure = "";
 
     /** @param rescue writes a copy of the group's state to a rescue file */
     public RetainedState(GroupContext groupContext, Consumer<LocalSnapshot> rescue) {
@@ -108,7 +88,21 @@ public final class RetainedState {
 
     /** Returns the index of the last log entry in the retained state, or 0 if no state is retained. */
     public long index() {
-        return index;
+        return stage instanceof Ranked ranked ? ranked.head().lastIndex() : 0;
+    }
+
+    private Optional<LocalSnapshot> snapshot() {
+        return stage.findCopy().map(Copy::snapshot);
+    }
+
+    private synchronized void changeCopy(UnaryOperator<Copy> change) {
+        stage = stage.withCopy(change);
+    }
+
+    private synchronized void changeClaim(UnaryOperator<Claim> change) {
+        if (stage instanceof Ranked ranked) {
+            stage = ranked.with(change.apply(ranked.claim()));
+        }
     }
 
     /**
@@ -116,18 +110,31 @@ public final class RetainedState {
      * thread.
      */
     public boolean isOnlyInMemory() {
-        return index > 0 && saved().isEmpty() || isSpare && groupContext.isLogUnreadable(protocol);
+        RetainedStage now = stage;
+        return now instanceof Ranked ranked && ranked.copy().snapshot().saved().isEmpty()
+                || now instanceof BesideLog spare
+                        && groupContext.isLogUnreadable(spare.head().stack().protocol());
     }
 
     /** Returns the type of the protocol that the group ran on when the state was retained. */
     public String protocol() {
-        return protocol;
+        return snapshot().map(copy -> copy.head().stack().protocol()).orElse("");
     }
 
     public StateCopy describe() {
-        return index == 0
-                ? StateCopy.NONE
-                : new StateCopy(Kind.RETAINED, false, timeline, epoch, rank, tail.progress(), Optional.empty());
+        if (!(stage instanceof Ranked ranked)) {
+            return StateCopy.NONE;
+        }
+        GroupSnapshot.Head head = ranked.head();
+        Claim claim = ranked.claim();
+        return new StateCopy(
+                Kind.RETAINED,
+                false,
+                head.view().timeline(),
+                head.epoch(),
+                claim.rank(),
+                claim.tail().progress(),
+                Optional.empty());
     }
 
     /**
@@ -135,11 +142,11 @@ public final class RetainedState {
      * undelivered tail. A copy's rank never rises, so two nodes can't both conclude that their own copy is the best.
      */
     public void deferTo(StateCopy longer) {
-        rank = Math.min(rank, longer.index());
+        changeClaim(claim -> claim.atMost(longer.index()));
     }
 
     public UndeliveredTail tail() {
-        return tail;
+        return stage instanceof Ranked ranked ? ranked.claim().tail() : UndeliveredTail.NONE;
     }
 
     /**
@@ -147,10 +154,15 @@ public final class RetainedState {
      * copies that have deferred to it then prevail again.
      */
     public void dropTail(Collection<StateCopy> otherCopies) {
+        StateCopy own = describe();
         boolean isBehind = otherCopies.stream()
-                .anyMatch(other ->
-                        other.timeline() == timeline && other.epoch() == epoch && other.appliedIndex() > index);
-        tail = isBehind ? UndeliveredTail.NONE : new UndeliveredTail(tail.progress(), List.of());
+                .anyMatch(other -> other.timeline() == own.timeline()
+                        && other.epoch() == own.epoch()
+                        && other.appliedIndex() > index());
+        changeClaim(claim -> claim.with(
+                isBehind
+                        ? UndeliveredTail.NONE
+                        : new UndeliveredTail(claim.tail().progress(), List.of())));
     }
 
     /**
@@ -179,8 +191,7 @@ public final class RetainedState {
      */
     public void retain(GroupState of, long nextTimeline) {
         if (of.findView().isPresent() && !of.isDurable()) {
-            remember(of, nextTimeline);
-            take(of, false);
+            hold(of, nextTimeline, Held::new);
         }
     }
 
@@ -193,63 +204,68 @@ public final class RetainedState {
      *     on disk yet
      */
     public void retainAsFallback(GroupState of, boolean hasProtocolFailed) {
-        if (index != 0) {
+        if (stage instanceof Ranked) {
             return;
         }
+        boolean isNeeded = !of.isOnDisk() || hasProtocolFailed;
         try {
-            if (!of.isOnDisk() || hasProtocolFailed) {
-                remember(of, of.view().timeline());
-                take(of, of.isDurable());
+            if (isNeeded) {
+                hold(of, of.view().timeline(), of.isDurable() ? Spare::new : Held::new);
                 requireFullTransfer();
             } else if (!of.isEpochEnding() && of.missingModel().isEmpty()) {
-                take(of, false);
+                take(of, Cached::new);
             }
         } catch (RuntimeException | Error e) {
             // The failure is only logged, because the member has to end even if there is no memory for the copy.
-            failed(copy, e.toString());
+            lose(e.toString(), isNeeded && of.lineage().entries() > 0);
         }
     }
 
-    private void remember(GroupState of, long nextTimeline) {
-        // The tail is kept if the state is unchanged, as after a failed join that has brought nothing new.
-        if (index != of.lastIndex()
-                || epoch != of.epoch()
-                || timeline != of.view().timeline()) {
+    private void hold(GroupState of, long nextTimeline, BiFunction<Copy, Claim, Ranked> as) {
+        UndeliveredTail tail;
+        long rank;
+        if (stage instanceof Ranked old && isAt(old.head(), of)) {
+            // The tail is kept if the state is unchanged, as after a failed join that has brought nothing new.
+            tail = old.claim().tail();
+            rank = old.claim().rank();
+        } else {
             tail = of.undeliveredTail();
             rank = of.lastIndex();
         }
-        saveUnlessIn(of.view(), of.lastIndex(), of.lineage());
-        index = of.lastIndex();
-        epoch = of.epoch();
-        protocol = of.namedStack().protocol();
-        timeline = of.view().timeline();
-        number = of.view().number();
-        digest = of.lineage().digestAt(number);
-        origin = of.lineage().origin();
-        next = nextTimeline;
-        isEmpty = of.lineage().entries() == 0;
+        Lineage lineage = of.lineage();
+        saveUnlessIn(of.view(), of.lastIndex(), lineage);
+        Claim claim = new Claim(
+                rank,
+                tail,
+                lineage.digestAt(of.view().number()),
+                lineage.origin(),
+                nextTimeline,
+                lineage.entries() == 0,
+                new SavedCopy.Parting(of.excluded().isPresent() && !of.isAlone(), List.of()));
         others = Set.copyOf(of.otherNames());
-        parting = new SavedCopy.Parting(of.excluded().isPresent() && !of.isAlone(), List.of());
+        take(of, copy -> as.apply(copy, claim));
+    }
+
+    private static boolean isAt(GroupSnapshot.Head head, GroupState state) {
+        return head.lastIndex() == state.lastIndex()
+                && head.epoch() == state.epoch()
+                && head.view().timeline() == state.view().timeline();
     }
 
     /** Records which members of the retained view have given up joining. Called after the state was retained. */
     public void neverEntered(List<String> names) {
-        parting = new SavedCopy.Parting(parting.isHandedOver(), names);
+        changeClaim(claim -> claim.with(new SavedCopy.Parting(claim.parting().isHandedOver(), names)));
     }
 
-    private void take(GroupState of, boolean asSpare) {
-        close();
-        isSpare = asSpare;
+    private void take(GroupState of, Function<Copy, RetainedStage> as) {
         LocalSnapshot taken = new LocalSnapshot(
                 of.head(),
                 groupContext.executors().transfer(),
                 directory(),
                 fallbackBytes(),
                 (lost, model, cause) -> failed(lost, "model '" + model + "': " + cause));
-        copy = taken;
-        isRescued = false;
-        position = of.isComplete() ? of.position() : LogPosition.NONE;
-        distrusted = of.distrusted();
+        replace(as.apply(
+                new Copy(taken, of.isComplete() ? of.position() : LogPosition.NONE, of.distrusted(), false, false)));
         taken.take(of.machines());
     }
 
@@ -265,20 +281,27 @@ public final class RetainedState {
      * Handles a failure to write a copy. The node can't continue from that copy, but it is saved to a rescue file,
      * because it may be the only copy of the other models. May be called from any thread.
      */
-    private synchronized void failed(@Nullable LocalSnapshot lost, String why) {
-        if (lost == copy) {
-            if (index != 0 && !isEmpty && !isResumed) {
-                failure = why;
-                save();
-            }
-            isSpare = false;
-            index = 0;
-            position = LogPosition.NONE;
-            LOG.warn(
-                    "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
-                    groupContext.requestedSettings().name(),
-                    why);
+    private synchronized void failed(LocalSnapshot lost, String why) {
+        if (snapshot().equals(Optional.of(lost))) {
+            lose(
+                    why,
+                    stage instanceof Ranked ranked
+                            && !ranked.claim().isEmpty()
+                            && !ranked.copy().isResumed());
         }
+    }
+
+    private synchronized void lose(String why, boolean hasEntries) {
+        if (hasEntries) {
+            save();
+        }
+        stage = new Lost(
+                stage.findCopy().map(Copy::withoutPosition),
+                hasEntries ? why : failure().orElse(""));
+        LOG.warn(
+                "CONSORT-H305 group={} this node can't retain the group's state while it rejoins: {}",
+                groupContext.requestedSettings().name(),
+                why);
     }
 
     /**
@@ -289,16 +312,16 @@ public final class RetainedState {
      * @param lastIndex the last entry before the log's records of that epoch
      * @return whether there is a copy of the same or a later state in that epoch
      */
-    public boolean logFound(long timeline, long epoch, long lastIndex) {
-        if (isSpare) {
-            index = 0;
+    public synchronized boolean logFound(long timeline, long epoch, long lastIndex) {
+        if (stage instanceof Spare spare) {
+            stage = new BesideLog(spare.copy());
             others = Set.of();
         }
-        LocalSnapshot own = copy;
-        return own != null
-                && own.head().view().timeline() == timeline
-                && own.head().epoch() == epoch
-                && own.head().lastIndex() >= lastIndex;
+        return snapshot()
+                .map(LocalSnapshot::head)
+                .filter(own ->
+                        own.view().timeline() == timeline && own.epoch() == epoch && own.lastIndex() >= lastIndex)
+                .isPresent();
     }
 
     // ---- continuing from the retained copy of the state
@@ -308,12 +331,15 @@ public final class RetainedState {
      * otherwise {@code NONE}.
      */
     public LogPosition position() {
-        return distrusted.get() ? LogPosition.NONE : position;
+        return stage.findCopy()
+                .filter(copy -> !copy.distrusted().get())
+                .map(Copy::position)
+                .orElse(LogPosition.NONE);
     }
 
     /** Returns the copy that is at {@link #position}, or empty if this node can't continue from a copy. */
     public Optional<LocalSnapshot> resumable() {
-        return position().exists() ? Optional.ofNullable(copy) : Optional.empty();
+        return position().exists() ? snapshot() : Optional.empty();
     }
 
     /**
@@ -321,12 +347,12 @@ public final class RetainedState {
      * the only copy of the state.
      */
     public void resumed() {
-        isResumed = true;
+        changeCopy(copy -> copy.resumed(true));
     }
 
     /** Returns true if the state machines have continued from the copy; see {@link #resumed}. */
     public boolean isResumed() {
-        return isResumed;
+        return stage.findCopy().filter(Copy::isResumed).isPresent();
     }
 
     /**
@@ -334,25 +360,24 @@ public final class RetainedState {
      * replaces it.
      */
     public void retainAgain(GroupState of) {
-        LocalSnapshot old = copy;
+        if (!isResumed()) {
+            return;
+        }
         boolean isTrusted = position().exists() && !of.distrusted().get();
-        boolean wasResumed = isResumed;
-        if (wasResumed && old != null && (isTrusted || old.isConsumed())) {
-            if (index != 0) {
-                remember(of, of.view().timeline());
+        if (isTrusted || snapshot().filter(LocalSnapshot::isConsumed).isPresent()) {
+            if (stage instanceof Ranked) {
+                hold(of, of.view().timeline(), Held::new);
+            } else {
+                take(of, Cached::new);
             }
-            take(of, false);
         }
-        if (wasResumed && !isTrusted) {
-            position = LogPosition.NONE;
-        }
-        isResumed = false;
+        changeCopy(copy -> (isTrusted ? copy : copy.withoutPosition()).resumed(false));
     }
 
     /** Rules out an incremental transfer from the copy, so that the node has to receive the group's full state. */
     public void requireFullTransfer() {
-        position = LogPosition.NONE;
-        if (!isResumed) {
+        changeCopy(Copy::withoutPosition);
+        if (!isResumed()) {
             makeRoom();
         }
     }
@@ -362,10 +387,11 @@ public final class RetainedState {
      * task of the transfer executor. A copy that the log on disk can replace is dropped instead.
      */
     public void makeRoom() {
-        if (index == 0 && !isSpare) {
-            close();
-        } else {
+        RetainedStage now = stage;
+        if (now instanceof Ranked || now instanceof BesideLog) {
             spool();
+        } else {
+            replace(RetainedStage.NONE);
         }
     }
 
@@ -376,43 +402,43 @@ public final class RetainedState {
     public CompletableFuture<Void> detachFromModels() {
         CompletableFuture<Void> done = new CompletableFuture<>();
         spool();
-        if (copy == null || !groupContext.executors().transfer().offer(() -> done.complete(null))) {
+        if (snapshot().isEmpty() || !groupContext.executors().transfer().offer(() -> done.complete(null))) {
             done.complete(null);
         }
         return done;
     }
 
     private void spool() {
-        LocalSnapshot present = copy;
-        if (present != null) {
-            present.spool();
-        }
+        snapshot().ifPresent(LocalSnapshot::spool);
     }
 
     // ---- while the node is stopped or suspended
 
     /** Spools and returns the copy in memory, or returns empty if there is none that the next node needs. */
     public synchronized Optional<Kept> keep() {
-        return Optional.ofNullable(copy)
-                .filter(same -> index != 0 && !isEmpty && same.saved().isEmpty())
-                .map(same -> {
-                    same.spool();
-                    same.retain();
-                    return new Kept(same, notes(), parting, origin);
-                });
+        if (!(stage instanceof Ranked ranked) || ranked.claim().isEmpty() || saved().isPresent()) {
+            return Optional.empty();
+        }
+        LocalSnapshot copy = ranked.copy().snapshot();
+        copy.spool();
+        copy.retain();
+        return Optional.of(new Kept(
+                copy, notes(ranked), ranked.claim().parting(), ranked.claim().origin()));
     }
 
     /** Returns why this node could not retain its last state, or empty if it could. May be called from any thread. */
     public Optional<String> failure() {
-        return Optional.of(failure).filter(why -> !why.isEmpty());
+        return stage instanceof Lost lost && !lost.why().isEmpty() ? Optional.of(lost.why()) : Optional.empty();
     }
 
-    private byte[] notes() {
+    private byte[] notes(Ranked ranked) {
+        Claim claim = ranked.claim();
+        UndeliveredTail tail = claim.tail();
         ByteWriter notes = new ByteWriter()
-                .putFlag(isRescued)
-                .putLong(rank)
-                .putLong(digest)
-                .putLong(next);
+                .putFlag(ranked.copy().isRescued())
+                .putLong(claim.rank())
+                .putLong(claim.digest())
+                .putLong(claim.nextTimeline());
         ViewCodec.texts(notes, List.copyOf(new TreeSet<>(others)));
         notes.putInt(tail.progress().size());
         tail.progress().forEach(notes::putLong);
@@ -423,7 +449,7 @@ public final class RetainedState {
 
     /** Returns the retained copy if an earlier process has saved it. May be called from any thread. */
     public Optional<SavedCopy> saved() {
-        return Optional.ofNullable(copy).flatMap(LocalSnapshot::saved);
+        return snapshot().flatMap(LocalSnapshot::saved);
     }
 
     /** Returns true if an incarnation has called {@link #filesRead}. May be called from any thread. */
@@ -444,12 +470,12 @@ public final class RetainedState {
      */
     public void found(LocalSnapshot saved, Optional<byte[]> notes) {
         GroupSnapshot.Head head = saved.head();
-        if (index == 0 && notes.isPresent()) {
+        if (index() == 0 && notes.isPresent()) {
             adopt(ByteReader.of(notes.get()), saved);
             groupContext.notes().lastViewLost(false);
             return;
         }
-        if (index != head.lastIndex() || timeline != head.view().timeline()) {
+        if (index() != head.lastIndex() || describe().timeline() != head.view().timeline()) {
             rescue.accept(saved);
         }
         saved.close();
@@ -463,7 +489,7 @@ public final class RetainedState {
      */
     public CompletableFuture<Void> leave() {
         Optional<SavedCopy> saved = saved();
-        Optional.ofNullable(copy).filter(same -> saved.isPresent()).ifPresent(LocalSnapshot::retain);
+        snapshot().filter(same -> saved.isPresent()).ifPresent(LocalSnapshot::retain);
         discard();
         return saved.map(files -> CompletableFuture.runAsync(
                         () -> markUnused(files), groupContext.executors().transfer()))
@@ -488,9 +514,10 @@ public final class RetainedState {
      * @return a future that completes on that executor
      */
     public synchronized CompletableFuture<Void> suspend(Supplier<Set<LocalSnapshot>> unsaved) {
-        Optional<LocalSnapshot> kept = keep().map(Kept::copy);
-        byte[] notes = notes();
-        isRescued = true;
+        Optional<Kept> left = keep();
+        Optional<LocalSnapshot> kept = left.map(Kept::copy);
+        byte[] notes = left.map(Kept::notes).orElse(new byte[0]);
+        changeCopy(Copy::rescued);
         return CompletableFuture.runAsync(
                 () -> {
                     Set<LocalSnapshot> toRescue = new LinkedHashSet<>(unsaved.get());
@@ -521,7 +548,7 @@ public final class RetainedState {
             left.retained().ifPresent(kept -> adopt(ByteReader.of(left.notes()), kept));
             for (LocalSnapshot each : left.unsaved()) {
                 rescue.accept(each);
-                if (each != copy) {
+                if (!snapshot().equals(Optional.of(each))) {
                     each.close();
                 }
             }
@@ -529,22 +556,16 @@ public final class RetainedState {
     }
 
     private void adopt(ByteReader notes, LocalSnapshot kept) {
-        isRescued = notes.getFlag();
-        rank = notes.getLong();
-        digest = notes.getLong();
-        next = notes.getLong();
+        Copy copy = new Copy(kept, LogPosition.NONE, new AtomicBoolean(), false, notes.getFlag());
+        long rank = notes.getLong();
+        long digest = notes.getLong();
+        long nextTimeline = notes.getLong();
         others = Set.copyOf(ViewCodec.texts(notes));
-        tail = new UndeliveredTail(
+        UndeliveredTail tail = new UndeliveredTail(
                 notes.getList(Integer.MAX_VALUE, ByteReader::getLong),
                 notes.getList(Integer.MAX_VALUE, TailCodec::read));
-        GroupSnapshot.Head head = kept.head();
-        origin = Lineage.UNKNOWN;
-        index = head.lastIndex();
-        epoch = head.epoch();
-        protocol = head.stack().protocol();
-        timeline = head.view().timeline();
-        number = head.view().number();
-        copy = kept;
+        replace(new Held(
+                copy, new Claim(rank, tail, digest, Lineage.UNKNOWN, nextTimeline, false, SavedCopy.Parting.UNKNOWN)));
         wasSuspended = true;
         // Also records the other nodes here, in case the last-view file can't be read.
         groupContext
@@ -556,7 +577,7 @@ public final class RetainedState {
         LOG.info(
                 "group={} retained=found index={}",
                 groupContext.requestedSettings().name(),
-                index);
+                index());
     }
 
     /**
@@ -579,11 +600,7 @@ public final class RetainedState {
 
     /** Restores the models from the copy. Must be called on the transfer executor, after {@link #makeRoom}. */
     public GroupSnapshot.Head restore(StateMachineLookup models) throws IOException {
-        LocalSnapshot from = copy;
-        if (from == null) {
-            throw new IOException("it is gone");
-        }
-        return from.restore(models);
+        return snapshot().orElseThrow(() -> new IOException("it is gone")).restore(models);
     }
 
     /**
@@ -591,11 +608,12 @@ public final class RetainedState {
      * is not possible.
      */
     public Optional<String> completeRestore(GroupState into, GroupSnapshot.Head head) {
-        LocalSnapshot from = copy;
+        Optional<LocalSnapshot> from = snapshot();
         return into.machines()
                 .check(VersionLevels.of(head))
-                .or(() ->
-                        from == null ? Optional.of("the retained state is gone") : from.replayBuffered(into.machines()))
+                .or(() -> from.isEmpty()
+                        ? Optional.of("the retained state is gone")
+                        : from.get().replayBuffered(into.machines()))
                 .or(() -> into.adopt(head));
     }
 
@@ -607,9 +625,7 @@ public final class RetainedState {
      * @param lineage the lineage of the group that the node is in now
      */
     public void drop(View now, Lineage lineage) {
-        if (index != 0) {
-            saveUnlessIn(now, now.index(), lineage);
-        }
+        saveUnlessIn(now, now.index(), lineage);
         discard();
     }
 
@@ -621,27 +637,30 @@ public final class RetainedState {
 
     /** Saves this state to a file if the state that replaces it may lack some of its entries. */
     private void saveUnlessIn(View now, long newIndex, Lineage lineage) {
-        if (index != 0 && !isResumed && (next == timeline ? !hasAll(now, newIndex, lineage) : now.timeline() != next)) {
-            save();
+        if (stage instanceof Ranked old && !old.copy().isResumed()) {
+            long next = old.claim().nextTimeline();
+            if (next == old.head().view().timeline() ? !hasAll(old, now, newIndex, lineage) : now.timeline() != next) {
+                save();
+            }
         }
     }
 
-    private boolean hasAll(View now, long newIndex, Lineage lineage) {
-        long other = lineage.digestAt(number);
+    private static boolean hasAll(Ranked old, View now, long newIndex, Lineage lineage) {
+        long timeline = old.head().view().timeline();
+        long other = lineage.digestAt(old.head().view().number());
         // A higher index is not enough. An operator may have forced nodes with fewer entries to continue, and they may
         // have ordered more entries since.
-        return newIndex >= index
+        return newIndex >= old.head().lastIndex()
                 && Timelines.forces(now.timeline()) == Timelines.forces(timeline)
-                && (other == digest || other == Lineage.UNKNOWN && now.timeline() == timeline);
+                && (other == old.claim().digest() || other == Lineage.UNKNOWN && now.timeline() == timeline);
     }
 
     /** Writes the copy to a rescue file, unless that was already done. */
     public synchronized void save() {
-        LocalSnapshot from = copy;
-        if (from != null && !isRescued) {
-            isRescued = true;
-            rescue.accept(from);
-        }
+        stage.findCopy().filter(copy -> !copy.isRescued()).ifPresent(copy -> {
+            changeCopy(Copy::rescued);
+            rescue.accept(copy.snapshot());
+        });
     }
 
     /**
@@ -650,8 +669,6 @@ public final class RetainedState {
      */
     public void discard() {
         wasSuspended = false;
-        index = 0;
-        tail = UndeliveredTail.NONE;
         others = Set.of();
         String told = report;
         if (!told.isEmpty()) {
@@ -661,18 +678,12 @@ public final class RetainedState {
                     .records()
                     .execute(() -> groupContext.environment().crashReporter().remove(told));
         }
-        close();
+        replace(RetainedStage.NONE);
     }
 
-    private synchronized void close() {
-        LocalSnapshot old = copy;
-        copy = null;
-        failure = "";
-        isSpare = false;
-        position = LogPosition.NONE;
-        isResumed = false;
-        if (old != null) {
-            old.close();
-        }
+    private synchronized void replace(RetainedStage next) {
+        RetainedStage old = stage;
+        stage = next;
+        old.findCopy().ifPresent(copy -> copy.snapshot().close());
     }
 }

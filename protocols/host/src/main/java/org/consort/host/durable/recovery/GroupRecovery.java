@@ -21,6 +21,15 @@ import org.consort.host.base.wire.FirstLog;
 import org.consort.host.base.wire.LogAnnouncement;
 import org.consort.host.base.wire.LogAnnouncement.Activity;
 import org.consort.host.base.wire.StateCopy;
+import org.consort.host.durable.recovery.RecoveryStage.Following;
+import org.consort.host.durable.recovery.RecoveryStage.Joined;
+import org.consort.host.durable.recovery.RecoveryStage.OwnLog;
+import org.consort.host.durable.recovery.RecoveryStage.Parked;
+import org.consort.host.durable.recovery.RecoveryStage.Queued;
+import org.consort.host.durable.recovery.RecoveryStage.Reading;
+import org.consort.host.durable.recovery.RecoveryStage.Replacing;
+import org.consort.host.durable.recovery.RecoveryStage.Restoring;
+import org.consort.host.durable.recovery.RecoveryStage.WithoutLog;
 import org.consort.host.durable.storage.EntryFormatter;
 import org.consort.host.durable.storage.EpochBoundary;
 import org.consort.host.durable.storage.EpochLog;
@@ -61,8 +70,8 @@ import org.slf4j.Logger;
  *   <li><b>Enter</b> the view, through an ordinary entry of the log.
  * </ol>
  *
- * <p>A node whose log is too old first <b>catches up</b> with a snapshot from another node. See
- * {@code docs/internals/adr/0058-fixed-voters.md}. Runs on the group's thread.
+ * <p>{@link RecoveryStage} lists the stages. A node whose log is too old first <b>catches up</b> with a snapshot from
+ * another node. See {@code docs/internals/adr/0058-fixed-voters.md}. Runs on the group's thread.
  */
 public final class GroupRecovery implements MembershipListener {
     private static final Logger LOG = PlainTextLogger.of(GroupRecovery.class);
@@ -72,6 +81,9 @@ public final class GroupRecovery implements MembershipListener {
      * it returns to the log's transport.
      */
     private static final int REDIRECT_FACTOR = 4;
+
+    /** The transport that this node's log names, or an empty string, and the earliest time for the next redirect. */
+    private record Destination(String transport, long dueNanos) {}
 
     private final MemberContext context;
     private final GroupState state;
@@ -86,41 +98,13 @@ public final class GroupRecovery implements MembershipListener {
     private final OverwriteWarning overwriteWarning;
     private final Conditions.Source readOverdue;
     private final long suspicionNanos;
-    private volatile long readDueNanos;
-    private boolean isLogUnread;
 
-    /**
-     * The last epoch in the log at the time it was read. The state stays in an earlier epoch if the protocol can't read
-     * the log.
-     */
-    private long logEpoch;
+    /** Is volatile because the storage executor begins the read. */
+    private volatile RecoveryStage stage = new Queued(Long.MAX_VALUE);
 
-    /**
-     * The reason why the protocol is not running (is parked), or an empty string. The next field holds the entries that
-     * its log has beyond the applied state.
-     */
-    private String parked = "";
-
-    private UndeliveredTail parkedTail = UndeliveredTail.NONE;
-
-    /** While the log is being replaced, the protocol's records that have to be carried over to the new log. */
-    private List<byte[]> kept = List.of();
-
-    /** While the log is being replaced, the last view that the old log has delivered. */
-    private Optional<View> replacedView = Optional.empty();
-
+    private Destination destination = new Destination("", Long.MIN_VALUE);
     private Optional<MemberId> snapshotSource = Optional.empty();
-
-    /**
-     * The last index that the protocol has delivered during the replay. A state that was taken over from memory is
-     * initially ahead of it.
-     */
-    private long replayedIndex;
-
     private String refusal = "";
-    private long viewNanos;
-    private String wantedTransport = "";
-    private long redirectNanos = Long.MIN_VALUE;
 
     public GroupRecovery(
             MemberContext context,
@@ -155,7 +139,7 @@ public final class GroupRecovery implements MembershipListener {
      * stack that the group last had takes precedence, and only the log records it.
      */
     public void begin() {
-        readDueNanos = context.now() + TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS);
+        stage = new Queued(context.now() + TimeUnit.SECONDS.toNanos(EpochLog.OVERDUE_SECONDS));
         // The read is queued behind everything that the previous incarnation has yet to write: first its snapshots, and
         // then its records.
         context.executors()
@@ -164,8 +148,11 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     private void read() {
-        readDueNanos = Long.MAX_VALUE;
-        reader.read(found -> found.ifPresentOrElse(this::restore, () -> context.enter(Phase.SEARCHING)));
+        stage = new Reading();
+        reader.read(found -> found.ifPresentOrElse(this::restore, () -> {
+            stage = new WithoutLog();
+            context.enter(Phase.SEARCHING);
+        }));
     }
 
     // ---- 2. restore
@@ -179,7 +166,7 @@ public final class GroupRecovery implements MembershipListener {
                 && !transport.equals(state.mainPath().transport)
                 && redirect.isPossible(transport)
                 && !redirect.lacksRequiredTls(transport)) {
-            wantedTransport = transport;
+            destination = new Destination(transport, destination.dueNanos());
             return;
         }
         context.explain("this node is restoring the state of its models from its log");
@@ -192,8 +179,8 @@ public final class GroupRecovery implements MembershipListener {
                 last.epoch(),
                 last.lastIndex(),
                 log.files().bytes());
-        logEpoch = last.epoch();
-        isLogUnread = context.group().isLogUnreadable(last.stack().protocol());
+        boolean isLogUnread = context.group().isLogUnreadable(last.stack().protocol());
+        stage = new Restoring(new OwnLog(last.epoch(), isLogUnread));
         boolean hasLaterCopy = retained.logFound(last.view().timeline(), last.epoch(), last.lastIndex());
         Optional<LocalSnapshot> own = retained.resumable().filter(copy -> hasLaterCopy);
         Consumer<Throwable> failed =
@@ -240,13 +227,15 @@ public final class GroupRecovery implements MembershipListener {
             return;
         }
         context.enter(Phase.RECOVERING);
-        wantedTransport = log.last().stack().transport();
-        boolean isOnTransport = wantedTransport.equals(state.mainPath().transport);
-        redirectNanos = context.now() + (isOnTransport ? 0 : REDIRECT_FACTOR * suspicionNanos);
+        String transport = log.last().stack().transport();
+        boolean isOnTransport = transport.equals(state.mainPath().transport);
+        destination =
+                new Destination(transport, context.now() + (isOnTransport ? 0 : REDIRECT_FACTOR * suspicionNanos));
+        boolean isLogUnread = stage.log().isUnread();
         storage.reopen(log.files(), isLogUnread ? 0 : log.snapshot().bytes(), log.last());
         if (isLogUnread) {
             storage.attach(new ProtocolStandIn.Instance());
-            parkProtocol();
+            parkProtocol(UndeliveredTail.NONE);
             return;
         }
         try {
@@ -263,11 +252,10 @@ public final class GroupRecovery implements MembershipListener {
         if (!state.isComplete()) {
             context.notes().distrust(true);
         }
-        if (hasLog() && replayedIndex < state.lastIndex()) {
+        if (hasLog() && stage instanceof Following following && following.replayedIndex() < state.lastIndex()) {
             startFromSnapshot();
         } else if (hasProtocolFailed() && !state.isEpochEnding()) {
-            copyTail();
-            parkProtocol();
+            parkProtocol(copyTail());
         }
     }
 
@@ -307,14 +295,13 @@ public final class GroupRecovery implements MembershipListener {
         state.followChange().ifPresent(missing -> context.finish(End.FAILED, missing));
     }
 
-    private void copyTail() {
+    private UndeliveredTail copyTail() {
         UndeliveredTail tail = salvage();
-        parkedTail = new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
+        return new UndeliveredTail(tail.progress(), GroupState.copyLogEntries(tail));
     }
 
     private void resume(View view, long lastIndex, Function<DurableProtocol, InstanceLog> open) {
-        replayedIndex = lastIndex;
-        viewNanos = context.now();
+        stage = new Following(stage.log(), lastIndex, context.now());
         membership.resumeProtocol(
                 new EpochStart(state.epoch(), view, lastIndex + 1, List.of(), false, state.voters()), open);
     }
@@ -326,7 +313,7 @@ public final class GroupRecovery implements MembershipListener {
     private void beginLog(List<byte[]> records) {
         ResolvedStack stack = state.stack();
         if (hasProtocolFailed() || stack.factory() instanceof ProtocolStandIn) {
-            parkProtocol();
+            parkProtocol(UndeliveredTail.NONE);
             return;
         }
         resume(state.view(), state.lastIndex(), protocol -> {
@@ -341,7 +328,9 @@ public final class GroupRecovery implements MembershipListener {
      * Returns true if the entries have to be applied, and false if the state already includes them.
      */
     public boolean replays(long index) {
-        replayedIndex = index;
+        if (stage instanceof Following following) {
+            stage = new Following(following.log(), index, following.viewNanos());
+        }
         return index > state.lastIndex();
     }
 
@@ -361,17 +350,17 @@ public final class GroupRecovery implements MembershipListener {
                 || !storage.isContinuedBy(EpochBoundary.of(state))) {
             storage.suspend();
         }
-        wantedTransport = state.namedStack().transport();
-        redirectNanos = Long.MIN_VALUE;
+        destination = new Destination(state.namedStack().transport(), Long.MIN_VALUE);
         if (missing.isPresent()) {
             context.finish(End.FAILED, missing.get());
         } else if (state.stack().isInMemory()) {
             // See docs/internals/adr/0055-leaving-durable-storage.md.
-            parked = "this node's log ends with the change to the stack '" + state.namedStack()
+            String why = "this node's log ends with the change to the stack '" + state.namedStack()
                     + "', which keeps no log, so the node waits for a running member. Start all nodes. If none of them"
                     + " becomes a member, this command continues with the state from the time of that change,"
                     + " and loses the later entries: "
                     + new ForceAdvice(context.name(), before).command();
+            stage = new Parked(stage.log(), why, UndeliveredTail.NONE);
         } else if (state.isOnGroupTransport()) {
             beginLog(List.of());
         }
@@ -382,15 +371,18 @@ public final class GroupRecovery implements MembershipListener {
         storage.suspend();
     }
 
-    private void parkProtocol() {
-        parked = !hasProtocolFailed()
+    private void parkProtocol(UndeliveredTail tail) {
+        String why = !hasProtocolFailed()
                 ? "this node keeps the group's log, and waits for protocol '"
                         + state.namedStack().protocol()
                         + "' to be installed, or for a running member with another protocol"
                 : "this node keeps the group's log, and waits for a running member. "
-                        + (isLogUnread ? "Don't restart this node, because the protocol can't read the log. " : "")
+                        + (stage.log().isUnread()
+                                ? "Don't restart this node, because the protocol can't read the log. "
+                                : "")
                         + "If there is no member, install a corrected bundle, or continue with another durable protocol, for example: consort shell \"stack set "
                         + context.name() + " quorum storage=durable --force\"";
+        stage = new Parked(stage.log(), why, tail);
         stopProtocol();
     }
 
@@ -417,7 +409,7 @@ public final class GroupRecovery implements MembershipListener {
             return Optional.empty();
         }
         readOverdue.set(
-                nowNanos > readDueNanos
+                stage instanceof Queued queued && nowNanos > queued.dueNanos()
                         ? "this node waits for the completion of earlier writes to "
                                 + storage.disk().where()
                         : "");
@@ -472,21 +464,22 @@ public final class GroupRecovery implements MembershipListener {
         }
         long backoffNanos =
                 context.group().exclusions().waitNanos(context.self().name(), nowNanos);
-        if (!state.isOnGroupTransport() && parked.isEmpty()) {
+        if (!state.isOnGroupTransport() && !(stage instanceof Parked)) {
             return;
         }
         explain(backoffNanos);
-        if (state.hasProtocol()) {
+        if (stage instanceof Following following && state.hasProtocol()) {
             // A leader removes the members that it has no contact with. So it waits until it has contact with all
             // members, or they have been silent for the usual suspicion timeout.
             boolean leads = state.protocol().leader(state.view()).equals(Optional.of(context.self()));
-            if (leads ? knowsAll || nowNanos - viewNanos > suspicionNanos : backoffNanos == 0) {
+            if (leads ? knowsAll || nowNanos - following.viewNanos() > suspicionNanos : backoffNanos == 0) {
                 state.protocol().admit(context.introduction(), nowNanos);
             }
         }
     }
 
     private void explain(long backoffNanos) {
+        String parked = stage instanceof Parked now ? now.why() : "";
         String waiting = backoffNanos > 0
                 ? "it was excluded too often, and joins again in " + (backoffNanos / 1_000_000_000 + 1) + " s"
                 : state.isOnDisk() ? "it is catching up" : "it is writing a snapshot";
@@ -521,9 +514,9 @@ public final class GroupRecovery implements MembershipListener {
                 .filter(other -> other.copy().epoch() > state.epoch() && other.activity() != Activity.PARKED)
                 .flatMap(other -> other.sender().addresses().keySet().stream())
                 .findFirst()
-                .orElse(wantedTransport);
-        if (!there.isEmpty() && !there.equals(here) && nowNanos >= redirectNanos) {
-            redirectNanos = nowNanos + suspicionNanos;
+                .orElse(destination.transport());
+        if (!there.isEmpty() && !there.equals(here) && nowNanos >= destination.dueNanos()) {
+            destination = new Destination(destination.transport(), nowNanos + suspicionNanos);
             String why = "the group's log continues on transport '" + there + "'";
             if (redirect.isPossible(there)) {
                 redirect.to(there, why);
@@ -540,7 +533,9 @@ public final class GroupRecovery implements MembershipListener {
      * view contains it.
      */
     public void installed(View view) {
-        viewNanos = context.now();
+        if (stage instanceof Following following) {
+            stage = new Following(following.log(), following.replayedIndex(), context.now());
+        }
         overwriteWarning.replayed(view);
         if (!view.contains(context.self())) {
             state.replay(view);
@@ -553,6 +548,7 @@ public final class GroupRecovery implements MembershipListener {
 
     @Override
     public void joined(View view) {
+        stage = new Joined(stage.log());
         readOverdue.clear();
         replicas.freeze(false);
         context.notes().distrust(false);
@@ -569,7 +565,7 @@ public final class GroupRecovery implements MembershipListener {
     }
 
     private boolean isInLaterEpoch(LogAnnouncement other) {
-        return other.copy().epoch() > Math.max(state.epoch(), logEpoch)
+        return other.copy().epoch() > Math.max(state.epoch(), stage.log().epoch())
                 && other.acceptedIndex() == state.lastIndex()
                 && (hasLog() || !state.stalled().isEmpty());
     }
@@ -599,10 +595,9 @@ public final class GroupRecovery implements MembershipListener {
      * fails, the next incarnation reads the log again.
      */
     public void beginTransfer() {
-        kept = state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of();
-        replacedView = state.findView();
+        List<byte[]> kept = state.hasProtocol() ? state.durableProtocol().recordsToKeep() : List.of();
         context.enter(Phase.REPLACING);
-        copyTail();
+        stage = new Replacing(stage.log(), kept, state.findView(), copyTail(), stage instanceof Parked);
         replicas.freeze(true);
         stopProtocol();
     }
@@ -622,23 +617,23 @@ public final class GroupRecovery implements MembershipListener {
      * protocol's record that belongs to that state.
      */
     public void caughtUp(byte[] snapshotRecord) {
+        if (!(stage instanceof Replacing replaced)) {
+            throw new IllegalStateException("no log is being replaced");
+        }
         List<byte[]> records = new ArrayList<>(List.of(snapshotRecord));
         if (replicas.own().epoch() == state.epoch()) {
-            records.addAll(kept);
+            records.addAll(replaced.kept());
         }
-        saveReplacedTail();
+        saveReplacedTail(replaced);
         LOG.info(
                 "group={} member={} log=caught-up epoch={} index={}",
                 context.name(),
                 context.self(),
                 state.epoch(),
                 state.lastIndex());
-        kept = List.of();
         context.enter(Phase.RECOVERING);
-        parked = "";
-        parkedTail = UndeliveredTail.NONE;
-        isLogUnread = false;
-        wantedTransport = "";
+        stage = new Following(new OwnLog(replaced.log().epoch(), false), state.lastIndex(), context.now());
+        destination = new Destination("", destination.dueNanos());
         replicas.freeze(false);
         try {
             if (!renews()) {
@@ -655,14 +650,14 @@ public final class GroupRecovery implements MembershipListener {
      * show whether it includes them. It certainly includes the entries that the group has ordered in the term of this
      * node's last delivered entry, so those need no review.
      */
-    private void saveReplacedTail() {
+    private void saveReplacedTail(Replacing replaced) {
         long index = replicas.own().index() + 1;
         long termId = state.lineage().termIdAt(index - 1);
-        for (UndeliveredTail.Entry entry : parkedTail.entries()) {
+        for (UndeliveredTail.Entry entry : replaced.tail().entries()) {
             if (entry instanceof UndeliveredTail.Ordered ordered) {
                 boolean needsDecision = state.lineage().termIdAt(index) != termId
-                        && replacedView.isPresent()
-                        && overwriteWarning.overwritten(replacedView.get(), true);
+                        && replaced.view().isPresent()
+                        && overwriteWarning.overwritten(replaced.view().get(), true);
                 save(ordered.block(), index, needsDecision);
             }
             index += entry.indexes();
@@ -695,7 +690,7 @@ public final class GroupRecovery implements MembershipListener {
 
     /** Returns the entries that this node's log has beyond the applied state. */
     public UndeliveredTail salvage() {
-        return state.hasProtocol() ? state.protocol().salvage() : parkedTail;
+        return state.hasProtocol() ? state.protocol().salvage() : stage.tail();
     }
 
     /**
@@ -704,7 +699,7 @@ public final class GroupRecovery implements MembershipListener {
      */
     public void closeLog() {
         stopProtocol();
-        if (isLogUnread) {
+        if (stage.log().isUnread()) {
             storage.keepCopy();
         }
     }
@@ -737,7 +732,8 @@ public final class GroupRecovery implements MembershipListener {
      * it stops, its log still counts as readable.
      */
     public boolean isParked() {
-        return hasProtocolFailed() && !parked.isEmpty();
+        return hasProtocolFailed()
+                && (stage instanceof Parked || stage instanceof Replacing replacing && replacing.wasParked());
     }
 
     /**
@@ -745,7 +741,7 @@ public final class GroupRecovery implements MembershipListener {
      * can't read.
      */
     public boolean isLogUnread() {
-        return hasLog() && isLogUnread;
+        return hasLog() && stage.log().isUnread();
     }
 
     /** Returns true if this node is not a member but has the group's log, so that it must not bootstrap a new group. */
