@@ -242,6 +242,16 @@ class RestartTest {
     }
 
     @Test
+    void planned_stop_just_after_entries_were_overwritten_causes_no_warning() {
+        decisionIsPending()
+                .then(new Fault.Leave("a"), 500)
+                .start("a")
+                .servesWithin("a", 1_000)
+                .has("a", Group.Status::isHealthy)
+                .run();
+    }
+
+    @Test
     void node_that_cannot_rejoin_reports_its_overwritten_entries_until_it_has_rejoined() {
         decisionIsPending()
                 .then(new Fault.FalseEvidence("c", "a"), 1)

@@ -142,7 +142,9 @@ final class OverwriteWarning {
                         state.view().members().stream(), replicas.accepted().map(LogAnnouncement::sender))
                 .toList();
         warnIfAny(restarted(present.stream()));
-        if (witnesses.isEmpty() || !context.isServing() || nowNanos < decisionNanos) {
+        // A member that is about to stop will learn nothing more, and after its restart it could not decide at all.
+        boolean isDue = nowNanos >= decisionNanos || (context.isLeaveRequested() && !hasMissedViews);
+        if (witnesses.isEmpty() || !context.isServing() || !isDue) {
             return;
         }
         present.forEach(unchanged -> witnesses.remove(VoterId.of(unchanged)));
