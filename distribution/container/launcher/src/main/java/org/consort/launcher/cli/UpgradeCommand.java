@@ -65,15 +65,16 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
             checkRestart(other);
             checkServiceManager(other, link);
         }
-        if (restarted.isPresent() && !line.has("--force")) {
-            HandOver.refuseIfWorkIsLost(home);
-        }
         if (restarted.isPresent()) {
             new TrustedPaths(base).checkHome(home, "--home");
         }
         Duration wait = line.startupWait(wasHealthy ? WAIT_SECONDS : UNHEALTHY_WAIT_SECONDS);
         try (Installation installation = new Installation(base, link)) {
             installation.unpack(Path.of(line.operands(1).get(0)).toAbsolutePath());
+            // This check comes last, because the node then holds back some jobs.
+        if (restarted.isPresent() && !line.has("--force")) {
+            HandOver.refuseIfWorkIsLost(home);
+        }
             boolean isFinished = install(installation, restarted, wasHealthy, wait);
             installation.commit();
             report(link, others);

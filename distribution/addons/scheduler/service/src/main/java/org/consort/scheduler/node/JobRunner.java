@@ -456,13 +456,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     /**
-     * Returns a message that lists the jobs that this node does not run because it cannot verify their signatures. May
-     * be called from any thread.
+     * Returns a message about the jobs that this node does not run, because it cannot verify their signatures or may be
+     * about to stop. May be called from any thread.
      */
     Optional<String> heldJobs() {
         List<String> ids = held.stream().limit(NAMED_JOBS).toList();
         return ids.isEmpty()
-                ? Optional.empty()
+                ? stopCheck.notice()
                 : Optional.of("holds queued jobs that none of its secrets has signed, " + held.size() + " in all: "
                         + ids + ". See 'consort job list'. Submit your own jobs again, and cancel the others");
     }

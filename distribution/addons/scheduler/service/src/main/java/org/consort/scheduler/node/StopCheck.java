@@ -1,5 +1,6 @@
 package org.consort.scheduler.node;
 
+import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +17,7 @@ final class StopCheck {
     private static final long HOLD_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final List<CompletableFuture<List<String>>> askers = new ArrayList<>();
-    private long holdsUntilNanos = System.nanoTime();
+    private volatile long holdsUntilNanos = System.nanoTime();
 
     void begin(CompletableFuture<List<String>> answer) {
         askers.add(answer);
@@ -29,6 +30,13 @@ final class StopCheck {
     /** Returns true if this member must not take the job now, or reserve slots for it. */
     boolean holdsBack(Job job) {
         return (isAsked() || System.nanoTime() - holdsUntilNanos < 0) && !JobLifecycle.isRepeatable(job);
+    }
+
+    /** Tells the operator why jobs are held back, if they are. May be called from any thread. */
+    Optional<String> notice() {
+        return System.nanoTime() - holdsUntilNanos < 0
+                ? Optional.of("takes no job with one attempt for a minute, because a command was about to stop this node")
+                : Optional.empty();
     }
 
     /** Answers the commands, given all jobs that use this member or can still start here. */
