@@ -217,7 +217,7 @@ public final class Counters implements BundleActivator {
     }
 
     /**
-     * Reads and updates a counter while holding a distributed lock. The read is local, so the result is correct only if the lock works.
+     * Reads and updates a counter while holding a distributed lock. The result is correct only if the lock works.
      */
     private static long countUnderLock(Group group, String name, int delta) throws Exception {
         DistributedMap<String, Long> counts = DistributedMap.of(group, "counts", String.class, Long.class);
