@@ -65,6 +65,17 @@ public interface Group extends Messenger {
         public enum Kind {
             /** This node is not {@link State#ACTIVE}. */
             UNAVAILABLE,
+            /**
+             * Only a restart of the process helps, so the node is not {@linkplain Health#isLive live}. The member has
+             * ended although nobody asked it to leave, or for 15 seconds, the group's thread has been stuck or the
+             * member has not worked after a full heap.
+             */
+            RESTART_NEEDED,
+            /**
+             * The member is stuck as for {@link #RESTART_NEEDED}, but a restart could lose the last copy of the state.
+             * The node is live, but not {@linkplain Status#isReady ready}.
+             */
+            MEMBER_STUCK,
             /** This node's protocol hangs, or has thrown an exception and the node has not rejoined yet. */
             PROTOCOL_FAILED,
             /** This node can't write its log, or a rescue file. */
@@ -150,8 +161,14 @@ public interface Group extends Messenger {
             @Provisional
             public Health.Severity severity() {
                 return switch (this) {
-                    case UNAVAILABLE, PROTOCOL_FAILED, MODEL_FAILED, MODEL_MISSING, MODEL_STARTING, NOT_VOTING ->
-                        Health.Severity.NOT_READY;
+                    case RESTART_NEEDED -> Health.Severity.NOT_LIVE;
+                    case UNAVAILABLE,
+                            MEMBER_STUCK,
+                            PROTOCOL_FAILED,
+                            MODEL_FAILED,
+                            MODEL_MISSING,
+                            MODEL_STARTING,
+                            NOT_VOTING -> Health.Severity.NOT_READY;
                     default -> Health.Severity.DEGRADED;
                 };
             }

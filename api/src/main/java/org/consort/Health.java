@@ -1,6 +1,5 @@
 package org.consort;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -15,12 +14,6 @@ import java.util.Locale;
  */
 @Provisional
 public record Health(List<Problem> problems) {
-
-    /**
-     * The time after which a group's thread counts as stuck. It is far longer than the suspicion timeout of other
-     * members, and longer than the time for which a transport's bundle may be missing.
-     */
-    private static final Duration SILENCE_LIMIT = Duration.ofSeconds(30);
 
     /** What a problem means for the node, in order of decreasing severity. Each severity implies the later ones. */
     public enum Severity {
@@ -74,11 +67,6 @@ public record Health(List<Problem> problems) {
                     group, status, new Group.Condition(Group.Condition.Kind.UNAVAILABLE, "it is " + status.state())));
         }
         status.conditions().forEach(condition -> found.add(problem(group, status, condition)));
-        if (status.threadSilence().compareTo(SILENCE_LIMIT) > 0) {
-            String text = "the thread of group '" + group + "' has been unresponsive for "
-                    + status.threadSilence().toSeconds() + " s";
-            found.add(new Problem("THREAD_STUCK", group, Severity.NOT_LIVE, text, text, false));
-        }
         status.rescueFiles()
                 .forEach(
                         file -> found.add(

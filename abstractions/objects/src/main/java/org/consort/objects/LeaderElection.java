@@ -24,6 +24,7 @@ import org.consort.database.LockRequest;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.internal.ClientScope;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.consort.spi.ThreadRole;
@@ -149,7 +150,7 @@ public final class LeaderElection {
     private final class Candidate implements Registration {
 
         private final Task task;
-        private final Thread thread = Threads.daemon("consort-leader-" + key, Threads.despiteFullHeap(this::campaign));
+        private final Thread thread = Threads.daemon("consort-leader-" + key, FullHeap.retrying(this::campaign));
         private final CompletableFuture<Void> withdrawn = new CompletableFuture<>();
         private final CompletableFuture<Void> ended = new CompletableFuture<>();
 

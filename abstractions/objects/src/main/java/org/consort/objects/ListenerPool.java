@@ -75,7 +75,15 @@ final class ListenerPool {
             Thread.interrupted();
             listener.run();
         } catch (Throwable e) {
-            LOG.error("CONSORT-O101 a listener of a distributed object failed; it still gets later events", e);
+            logFailure(e);
+        }
+    }
+
+    private static void logFailure(Throwable failure) {
+        try {
+            LOG.error("CONSORT-O101 a listener of a distributed object failed; it still gets later events", failure);
+        } catch (OutOfMemoryError again) {
+            // The message is dropped, because the later events matter more.
         }
     }
 
@@ -107,9 +115,20 @@ final class ListenerPool {
         AtomicLong triggers = new AtomicLong();
         return () -> {
             if (triggers.getAndIncrement() == 0) {
-                execute(() -> runSerially(task, triggers));
+                queueRun(task, triggers);
+                serveQueue();
             }
         };
+    }
+
+    private void queueRun(Runnable task, AtomicLong triggers) {
+        try {
+            tasks.add(() -> runSerially(task, triggers));
+        } catch (OutOfMemoryError e) {
+            // No run is queued, so the next trigger must queue one.
+            triggers.set(0);
+            throw e;
+        }
     }
 
     private void runSerially(Runnable task, AtomicLong triggers) {
@@ -118,7 +137,7 @@ final class ListenerPool {
         if (triggers.addAndGet(-seen) > 0) {
             // Queue the next run without starting a worker. This worker will take it, unless it blocks in another task
             // first, which the stall check detects.
-            tasks.add(() -> runSerially(task, triggers));
+            queueRun(task, triggers);
             watch();
         }
     }
@@ -154,7 +173,12 @@ final class ListenerPool {
     private void watch() {
         if (isWatching.compareAndSet(false, true)) {
             long before = ended.get();
-            timer.accept(() -> check(before));
+            try {
+                timer.accept(() -> check(before));
+            } catch (OutOfMemoryError e) {
+                isWatching.set(false);
+                throw e;
+            }
         }
     }
 

@@ -157,7 +157,7 @@ final class MembershipLease {
     }
 
     private void scheduleTick(Registration stateListener) {
-        Threads.schedule(leaseNanos / TICKS_PER_LEASE, Threads.despiteFullHeap(() -> tick(stateListener)));
+        Threads.schedule(leaseNanos / TICKS_PER_LEASE, () -> tick(stateListener));
     }
 
     private void tick(Registration stateListener) {

@@ -1,9 +1,7 @@
 package org.consort.objects;
 
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import org.consort.internal.Daemons;
+import org.consort.internal.Timers;
 import org.consort.spi.ThreadRole;
 
 /** The threads of this package. They are daemons, and end when they are idle. */
@@ -13,13 +11,7 @@ final class Threads {
      * The thread for this package's timers. It runs no application code, so that nothing can delay the detection of a
      * lost grant.
      */
-    private static final ScheduledThreadPoolExecutor TIMER =
-            new ScheduledThreadPoolExecutor(1, task -> daemon("consort-objects-timer", task));
-
-    static {
-        TIMER.setKeepAliveTime(10, TimeUnit.SECONDS);
-        TIMER.allowCoreThreadTimeOut(true);
-    }
+    private static final Timers TIMER = new Timers("consort-objects-timer");
 
     private Threads() {}
 
@@ -28,24 +20,7 @@ final class Threads {
     }
 
     static void schedule(long delayNanos, Runnable task) {
-        TIMER.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-    }
-
-    /**
-     * Wraps a task so that it restarts after an {@link OutOfMemoryError}, which another thread may have caused. Used
-     * for tasks that would otherwise never be restarted.
-     */
-    static Runnable despiteFullHeap(Runnable task) {
-        return () -> {
-            while (true) {
-                try {
-                    task.run();
-                    return;
-                } catch (OutOfMemoryError e) {
-                    LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-                }
-            }
-        };
+        TIMER.after(delayNanos, task);
     }
 
     /**

@@ -3,9 +3,6 @@ package org.consort.internal.osgi;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Lock;
@@ -13,7 +10,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.consort.Health.Problem;
 import org.consort.Health.Severity;
-import org.consort.internal.Daemons;
+import org.consort.Registration;
+import org.consort.internal.Timers;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 
@@ -68,8 +66,7 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
     private final Consumer<Problem> log;
     private final Lock lock = new ReentrantLock();
     private final AtomicBoolean isQueued = new AtomicBoolean();
-    private final ScheduledThreadPoolExecutor retries = new ScheduledThreadPoolExecutor(
-            1, task -> Daemons.create(task, "consort-configuration"), new ThreadPoolExecutor.DiscardPolicy());
+    private final Timers retries = new Timers("consort-configuration");
     private final ServiceRegistration<ProblemSource> status;
 
     /** The version that Config Admin has delivered last. */
@@ -81,7 +78,7 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
     private boolean isFromFile = true;
     private long updates;
     private Optional<CachedCopy> unconfirmed;
-    private Optional<Future<?>> timer = Optional.empty();
+    private Registration timer = () -> {};
     private long retrySeconds = 1;
     private volatile Optional<Problem> report;
 
@@ -100,10 +97,6 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
         latest = received;
         unconfirmed = CachedCopy.of(context, latest.version);
         report = Optional.of(describe(ProblemCode.CONFIGURATION_PENDING, "is being applied"));
-        retries.setKeepAliveTime(1, TimeUnit.SECONDS);
-        retries.allowCoreThreadTimeOut(true);
-        retries.setRemoveOnCancelPolicy(true);
-        retries.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         status = context.registerService(ProblemSource.class, this, null);
     }
 
@@ -116,6 +109,8 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
                 confirm();
                 retrySeconds = 1;
             }
+            // The timer stays only if the attempt runs out of memory.
+            retryAfter(1);
             receive(next);
             apply();
         } finally {
@@ -138,7 +133,7 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
     public void apply() {
         lock.lock();
         try {
-            if (!retries.isShutdown()) {
+            if (!retries.isClosed()) {
                 Optional<Problem> outcome = attempt();
                 publish(received.mistake.map(this::refusal).or(() -> outcome));
             }
@@ -152,10 +147,15 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
      */
     public void applySoon() {
         if (isQueued.compareAndSet(false, true)) {
-            retries.execute(() -> {
+            try {
+                retries.after(0, () -> {
+                    isQueued.set(false);
+                    apply();
+                });
+            } catch (OutOfMemoryError e) {
                 isQueued.set(false);
-                apply();
-            });
+                throw e;
+            }
         }
     }
 
@@ -218,7 +218,7 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
                             .map(notice -> describe(ProblemCode.COMPONENT_LIMITED, notice));
         } catch (PostponedException e) {
             return Optional.of(waiting(e));
-        } catch (RuntimeException | LinkageError e) {
+        } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
 
             return Optional.of(describe(ProblemCode.CONFIGURATION_REJECTED, "is not used: " + reason(e)));
         }
@@ -255,13 +255,19 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
             next.ifPresent(log);
             report = next;
         }
-        timer.ifPresent(due -> due.cancel(false));
         if (next.isPresent() && next.get().severity() != Severity.NOTICE) {
-            timer = Optional.of(retries.schedule(this::applySoon, retrySeconds, TimeUnit.SECONDS));
+            retryAfter(retrySeconds);
             retrySeconds = Math.min(retrySeconds + 1, MAX_RETRY_SECONDS);
         } else {
+            timer.close();
             retrySeconds = 1;
         }
+    }
+
+    private void retryAfter(long seconds) {
+        Registration next = retries.after(TimeUnit.SECONDS.toNanos(seconds), this::apply);
+        timer.close();
+        timer = next;
     }
 
     @Override
@@ -284,7 +290,7 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
     /** Unregisters the status service. After this method returns, the target is no longer called. */
     @Override
     public void close() {
-        retries.shutdown();
+        retries.close();
         lock.lock();
         try {
             status.unregister();

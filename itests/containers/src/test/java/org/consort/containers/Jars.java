@@ -67,6 +67,11 @@ final class Jars {
         return user(folder, "test-holder", "org.consort,org.consort.database,org.consort.memory", "CarelessHolder");
     }
 
+    /** Builds the bundle that fills the heap on demand. */
+    static Path heapFiller(Path folder) throws IOException {
+        return user(folder, "test-heap", "org.consort", "HeapFiller");
+    }
+
     /** Builds the bundle that waits until the node has left its group. */
     static Path waiter(Path folder) throws IOException {
         return user(folder, "test-waiter", "org.consort,org.osgi.service.cm", "Waiter");

@@ -3,6 +3,7 @@ package org.consort.host;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -89,6 +90,10 @@ final class HostedGroup
 
     private static final Logger LOG = PlainTextLogger.of(HostedGroup.class);
 
+    private static final String ENDED = "this node's member has ended";
+
+    private static final long USUAL_REPLACE_NANOS = 10_000_000_000L;
+
     private static final long RETRY_NANOS = 100_000_000L;
 
     /**
@@ -135,6 +140,9 @@ final class HostedGroup
     private final StackRequests stackRequests =
             new StackRequests(this::stateDetail, task -> callbacks().execute(task), this::future);
 
+    private final Liveness liveness;
+    private volatile Registration watchdog = () -> {};
+    private volatile boolean isAskedToLeave;
     private volatile HangDetector hangs;
     private final AtomicReference<Request> request = new AtomicReference<>(Request.NONE);
     private volatile List<String> seeds;
@@ -164,6 +172,7 @@ final class HostedGroup
         this.whenLeft = whenLeft;
         this.securityRefresher = new SecurityRefresher(name(), groupContext.security(), groupContext.environment());
         this.hangs = new HangDetector(name(), groupContext.settings().timing().suspicionNanos());
+        this.liveness = new Liveness(name(), new CurrentMember());
         this.ejections = groupContext.settings().rejoinBackoff();
         this.left = callbacks().future();
         this.grace = new LeaveGrace(
@@ -195,22 +204,51 @@ final class HostedGroup
     void begin() {
         rescue.list();
         securityRefresher.start();
+        watchdog = groupContext.environment().watch(HangDetector.INTERVAL_NANOS, this::checkThreads);
         if (JoinReminder.isNeeded()) {
             new JoinReminder(this, groupContext.environment(), System.err).begin();
         }
         openMember(List.of());
     }
 
-    private void checkForHang(LocalMember member, HangDetector detector) {
-        // The time of the next check is rounded, so that the checks of many groups share one wake-up of the timer
-        // thread.
-        long earlyNanos = Math.floorMod(member.context().now(), HangDetector.INTERVAL_NANOS / 8);
-        groupContext.environment().after(HangDetector.INTERVAL_NANOS - earlyNanos, () -> {
-            if (local == member) {
-                detector.check(member.context().guard(), member::threadStack, member::abandonThread);
-                checkForHang(member, detector);
-            }
-        });
+    private void checkThreads() {
+        liveness.check();
+        securityRefresher.check();
+        // The detector is read first, so that a member is never sampled with the detector of its successor.
+        HangDetector detector = hangs;
+        LocalMember member = local;
+        if (member != null) {
+            detector.check(member.context().guard(), member::threadStack, member::abandonThread);
+        }
+    }
+
+    /** The member as {@link Liveness} sees it. */
+    private final class CurrentMember implements Liveness.Subject {
+
+        @Override
+        public boolean isSilent() {
+            LocalMember member = local;
+            var timing = groupContext.settings().timing();
+            // The thread also rests while its transport's bundle is replaced. The checks outlast the usual limit for
+            // that.
+            long limitNanos = Math.max(timing.suspicionNanos(), timing.replaceNanos() - USUAL_REPLACE_NANOS);
+            return member != null && member.threadSilence().toNanos() > limitNanos;
+        }
+
+        @Override
+        public boolean shouldRead() {
+            return status.hasJoined() && state() != State.BLOCKED && !isAskedToLeave;
+        }
+
+        @Override
+        public void resumeTasks() {
+            groupContext.environment().resumeTasks();
+        }
+
+        @Override
+        public CompletableFuture<?> read() {
+            return tryReadPoint();
+        }
     }
 
     /** Returns the identity of a node's next member. Its incarnation number is greater than {@code after}. */
@@ -270,9 +308,6 @@ final class HostedGroup
     @Override
     public void memberCreated(LocalMember begun) {
         local = begun;
-        if (groupContext.environment().mayBlock()) {
-            checkForHang(begun, hangs);
-        }
         if (request() != Request.NONE) {
             begun.leave();
         } else {
@@ -339,6 +374,7 @@ final class HostedGroup
         }
         saved = CompletableFuture.allOf(saved, retained.leave());
         securityRefresher.close();
+        watchdog.close();
         groupContext.memory().close();
         whenLeft.accept(this);
         saved.thenRun(() -> closeFiles(why));
@@ -482,12 +518,25 @@ final class HostedGroup
 
     @Override
     public State state() {
-        return hangs.correct(status.state());
+        State reported = status.state();
+        return isOutdated(reported) ? State.JOINING : hangs.correct(reported);
+    }
+
+    /**
+     * Returns true if the member that has reported this state has ended. The next state may be late, or never come, if
+     * the heap is full.
+     */
+    private boolean isOutdated(State reported) {
+        LocalMember member = local;
+        return (reported == State.ACTIVE || reported == State.BLOCKED)
+                && (member == null
+                        || member.context().hasEnded()
+                        || member.context().hasFailed());
     }
 
     @Override
     public String stateDetail() {
-        return hangs.hang().orElseGet(status::stateDetail);
+        return hangs.hang().orElseGet(() -> isOutdated(status.state()) ? ENDED : status.stateDetail());
     }
 
     @Override
@@ -560,7 +609,25 @@ final class HostedGroup
                         || member.filter(LocalMember::hasLastCopy).isPresent(),
                 Duration.ofNanos(groupContext.settings().timing().suspicionNanos()),
                 member.map(LocalMember::threadSilence).orElse(Duration.ZERO)));
-        return own.state() == State.ACTIVE && !containerConditions.isEmpty() ? withContainerConditions(own) : own;
+        if (isOutdated(own.state())) {
+            own = own.withState(State.JOINING, List.of(new Condition(Condition.Kind.UNAVAILABLE, stateDetail())));
+        }
+        List<Condition> more = new ArrayList<>();
+        liveness.condition(own.state(), isAskedToLeave, wouldRestartLoseState()).ifPresent(more::add);
+        if (own.state() != State.LEFT && !own.has(Condition.Kind.SECURITY_NOT_APPLIED)) {
+            securityRefresher.condition().ifPresent(more::add);
+        }
+        if (own.state() == State.ACTIVE) {
+            more.addAll(containerConditions.values());
+        }
+        return more.isEmpty() ? own : withConditions(own, more);
+    }
+
+    /** A stop saves a retained state without the group's thread, but the state of a member only with it. */
+    private boolean wouldRestartLoseState() {
+        return rescue.isPending()
+                || local().filter(LocalMember::hasLastCopy).isPresent()
+                || (retained.isOnlyInMemory() && !groupContext.environment().keepsFiles());
     }
 
     /** See {@link ConsortNode#setCondition}. */
@@ -568,7 +635,7 @@ final class HostedGroup
         containerConditions.compute(kind, (same, last) -> message.isEmpty() ? null : new Condition(kind, message));
     }
 
-    private Status withContainerConditions(Status own) {
+    private static Status withConditions(Status own, List<Condition> more) {
         return new Status(
                 own.state(),
                 own.view(),
@@ -576,7 +643,7 @@ final class HostedGroup
                 own.voters(),
                 own.missingVoters(),
                 own.versions(),
-                Stream.concat(own.conditions().stream(), containerConditions.values().stream())
+                Stream.concat(own.conditions().stream(), more.stream())
                         .sorted(Comparator.comparing(Condition::kind))
                         .toList(),
                 own.hasLastCopy(),
@@ -820,6 +887,7 @@ final class HostedGroup
     }
 
     private CompletableFuture<Void> prepareToLeave() {
+        isAskedToLeave = true;
         return grace.begin(local().map(member -> member.direct().settled())
                         .orElseGet(() -> CompletableFuture.completedFuture(null)))
                 .thenCompose(over -> local().map(member -> departure.begin(member.context(), member.state()))

@@ -90,21 +90,26 @@ final class EventLoopThread implements GroupThread {
      */
     void scheduleBurstEnd() {
         if (!burstOpen) {
-            burstOpen = true;
             loop.atEnd(endBurst);
+            burstOpen = true;
         }
     }
 
     private void endBurst() {
         // Clear the flag only afterwards. Frames that burstEnd itself offers are sent as part of this burst, and need
         // no further call.
-        work.burstEnd();
-        burstOpen = false;
+        try {
+            work.burstEnd();
+        } finally {
+            burstOpen = false;
+        }
     }
 
     private void arm() {
         if (timer != null) {
             timer.cancel();
+            // If there is no memory for the next timer, the next call of wakeAt must not rely on this one.
+            timer = null;
         }
         armedAtNanos = wakeAtNanos;
         timer = loop.schedule(this::onTimer, wakeAtNanos - nowNanos());

@@ -18,6 +18,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import java.util.Map;
 import java.util.concurrent.ThreadFactory;
+import org.consort.internal.FullHeap;
 
 /** The API by which the operating system reports that sockets are ready. */
 enum IoBackend {
@@ -85,14 +86,8 @@ enum IoBackend {
                  */
                 @Override
                 protected void run() {
-                    while (true) {
-                        try {
-                            super.run();
-                            return;
-                        } catch (OutOfMemoryError e) {
-                            // It is safe to continue, because the loop's channels and tasks are intact.
-                        }
-                    }
+                    // It is safe to continue, because the loop's channels and tasks are intact.
+                    FullHeap.retrying(super::run).run();
                 }
             };
         }

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.consort.internal.FullHeap;
 import org.consort.links.Endpoint;
 
 /** Binds the listening port of the transport, and starts a handshake for each accepted connection. */
@@ -62,7 +63,8 @@ final class TcpListener {
             throw new UncheckedIOException(new IOException(why, binding.cause()));
         }
         this.channel = binding.channel();
-        loop.scheduleWithFixedDelay(this::resumeAccepting, RESUME_SECONDS, RESUME_SECONDS, TimeUnit.SECONDS);
+        loop.scheduleWithFixedDelay(
+                FullHeap.skipping(this::resumeAccepting), RESUME_SECONDS, RESUME_SECONDS, TimeUnit.SECONDS);
     }
 
     /**
@@ -70,11 +72,7 @@ final class TcpListener {
      * full, Netty can't create that task, and the port would never accept a connection again.
      */
     private void resumeAccepting() {
-        try {
-            channel.config().setAutoRead(true);
-        } catch (OutOfMemoryError e) {
-            // The next run tries again. A periodic task that throws an exception would not run again.
-        }
+        channel.config().setAutoRead(true);
     }
 
     Channel channel() {

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Statistics;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.links.LoopThreads;
 import org.consort.links.TransportCounters;
@@ -64,7 +65,8 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
         this.address = settings.links().address(listener.port());
         tls.ifPresent(files -> listening
                 .events()
-                .scheduleWithFixedDelay(files::renew, RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS));
+                .scheduleWithFixedDelay(
+                        FullHeap.skipping(files::renew), RENEWAL_SECONDS, RENEWAL_SECONDS, TimeUnit.SECONDS));
         LOG.info(
                 "transport=tcp listening port={} address={} io={} tls={}",
                 listener.port(),

@@ -19,6 +19,7 @@ import org.consort.ProtocolStack;
 import org.consort.Registration;
 import org.consort.View;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
 
@@ -80,7 +81,8 @@ public final class EtcdServer implements AutoCloseable {
         this.threads = threads;
         settings.tls()
                 .ifPresent(files -> threads.loop()
-                        .scheduleWithFixedDelay(() -> files.reload(threads.readers()), 1, 1, TimeUnit.SECONDS));
+                        .scheduleWithFixedDelay(
+                                FullHeap.skipping(() -> files.reload(threads.readers())), 1, 1, TimeUnit.SECONDS));
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         this.routes = new Routes(store, settings, cluster, threads);
         this.port = new PortSharing(
@@ -115,7 +117,8 @@ public final class EtcdServer implements AutoCloseable {
                 .start();
         this.portNumber = server.getPort();
         this.url = settings.url(portNumber);
-        threads.loop().scheduleWithFixedDelay(() -> tryCheck(store, cluster), 0, 1, TimeUnit.SECONDS);
+        threads.loop()
+                .scheduleWithFixedDelay(FullHeap.skipping(() -> tryCheck(store, cluster)), 0, 1, TimeUnit.SECONDS);
         LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
         closeBeforeLeaving();
     }
@@ -242,6 +245,7 @@ public final class EtcdServer implements AutoCloseable {
             beginClosing();
             return;
         }
+        port.resumeAccepting();
         routes.checkLeader();
         routes.closeSlowReaders();
         cluster.announce(url);

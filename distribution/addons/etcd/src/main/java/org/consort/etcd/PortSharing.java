@@ -10,8 +10,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultithreadEventLoopGroup;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -28,6 +31,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -39,6 +43,7 @@ import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.FullHeap;
 
 /**
  * Serves gRPC and JSON on one port. It intercepts each new connection on gRPC's server socket, terminates TLS, and
@@ -65,6 +70,8 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
     private final Map<List<SocketAddress>, String> commonNames = new HashMap<>();
     private final Set<Channel> connections = new HashSet<>();
     private final ThrottledWarnings warnings = new ThrottledWarnings();
+
+    private volatile Optional<Channel> listening = Optional.empty();
 
     /**
      * Creates the handler for the server socket.
@@ -94,17 +101,46 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
      */
     @SuppressWarnings("deprecation") // Netty 4.1 does not have the replacement for the deprecated API.
     static EventLoopGroup newEventLoop() {
-        return new NioEventLoopGroup(1, new DefaultThreadFactory("consort-etcd", true)) {
-            @Override
-            public ChannelFuture register(Channel channel) {
-                return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
-            }
-        };
+        ThreadFactory threads = new DefaultThreadFactory("consort-etcd", true);
+        if (MultithreadEventLoopGroup.class.equals(NioEventLoopGroup.class.getSuperclass())) {
+            return new NioEventLoopGroup(1, threads) {
+                @Override
+                public ChannelFuture register(Channel channel) {
+                    return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
+                }
+            };
+        }
+        return Netty42.newEventLoop(threads);
+    }
+
+    /** Isolates all uses of classes that exist in Netty 4.2 but not in Netty 4.1. */
+    private static final class Netty42 {
+
+        static EventLoopGroup newEventLoop(ThreadFactory threads) {
+            return new SingleThreadIoEventLoop(null, threads, NioIoHandler.newFactory()) {
+                @Override
+                public ChannelFuture register(Channel channel) {
+                    return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
+                }
+
+                /** Netty ends a loop for good if it has no memory to log an exception. */
+                @Override
+                protected void run() {
+                    FullHeap.retrying(super::run).run();
+                }
+            };
+        }
+    }
+
+    /** Netty stops accepting after an error, and never resumes if it has no memory for the task that would do so. */
+    void resumeAccepting() {
+        listening.ifPresent(server -> server.config().setAutoRead(true));
     }
 
     ServerChannel newServerChannel() {
         NioServerSocketChannel server = new NioServerSocketChannel();
         server.pipeline().addLast(this);
+        listening = Optional.of(server);
         server.closeFuture().addListener(done -> {
             // The gRPC and JSON handlers both delay this close until the connection's calls have ended.
             List.copyOf(connections).forEach(Channel::close);

@@ -18,6 +18,7 @@ import org.consort.etcd.proto.ResponseHeader;
 import org.consort.etcd.proto.WatchCreateRequest;
 import org.consort.etcd.proto.WatchRequest;
 import org.consort.etcd.proto.WatchResponse;
+import org.consort.internal.FullHeap;
 
 /** Handles one call of etcd's {@code Watch} service, which can carry any number of watches. Runs on the event loop. */
 final class WatchStream implements Call.Handler<WatchRequest> {
@@ -49,7 +50,11 @@ final class WatchStream implements Call.Handler<WatchRequest> {
         this.allWatches = allWatches;
         long millis = progressInterval.toMillis();
         ScheduledFuture<?> timer = call.loop()
-                .scheduleWithFixedDelay(() -> call.run(this::notifyIdleWatches), millis, millis, TimeUnit.MILLISECONDS);
+                .scheduleWithFixedDelay(
+                        FullHeap.skipping(() -> call.run(this::notifyIdleWatches)),
+                        millis,
+                        millis,
+                        TimeUnit.MILLISECONDS);
         call.whenEnded(() -> {
             timer.cancel(false);
             List.copyOf(watches.keySet()).forEach(this::remove);

@@ -3,11 +3,15 @@ package org.consort.shell;
 import java.io.IOException;
 import java.util.Dictionary;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
+import org.consort.Health.Problem;
 import org.consort.internal.Daemons;
+import org.consort.internal.FullHeap;
+import org.consort.internal.HeapSensor;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.ProblemSource;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -24,18 +28,27 @@ import org.slf4j.Logger;
 /**
  * Restarts configured components that have failed to start, such as an HTTP server whose port was in use. Declarative
  * Services tries only once, but the cause may disappear without any change of the configuration. The retries back off
- * exponentially.
+ * exponentially. After a full heap, it also looks after {@linkplain FelixThreads the threads of Felix}.
  */
-@Component(service = FailedParts.class, immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
-public final class FailedParts {
+@Component(
+        service = {FailedParts.class, ProblemSource.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class FailedParts implements ProblemSource {
 
     private static final Logger LOG = PlainTextLogger.of(FailedParts.class);
-    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long POLL_MILLIS = 5_000;
+
+    /** How long the heap must have had room before a repair, which could otherwise fail halfway. */
+    private static final long CALM_MILLIS = 500;
+
     private static final int MAX_RETRY_INTERVAL = 64;
 
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
-    private final Thread thread = Daemons.create(this::run, "consort-retry");
+    private final Thread thread = Daemons.create(FullHeap.retrying(this::run), "consort-retry");
+    private final HeapSensor heap = new HeapSensor();
+    private final FelixThreads felix;
     /** For each configuration PID, the number of consecutive checks that found its component failed. */
     private final Map<String, Integer> failedChecks = new HashMap<>();
 
@@ -43,9 +56,13 @@ public final class FailedParts {
 
     /** Starts a thread that periodically looks for failed components and restarts them. */
     @Activate
-    public FailedParts(@Reference ServiceComponentRuntime components, @Reference ConfigurationAdmin configurations) {
+    public FailedParts(
+            BundleContext context,
+            @Reference ServiceComponentRuntime components,
+            @Reference ConfigurationAdmin configurations) {
         this.components = components;
         this.configurations = configurations;
+        this.felix = new FelixThreads(context);
         thread.start();
     }
 
@@ -53,15 +70,28 @@ public final class FailedParts {
     @Deactivate
     public void stop() {
         stopped = true;
-        LockSupport.unpark(thread);
+        thread.interrupt();
+    }
+
+    @Override
+    public List<Problem> problems() {
+        return heap.hasBeenFull() ? felix.problems() : List.of();
     }
 
     private void run() {
-        while (!stopped) {
-            LockSupport.parkNanos(POLL_NANOS);
-            if (!stopped) {
-                check();
+        try {
+            boolean wasJustFull = heap.hasBeenFull();
+            while (!stopped) {
+                wasJustFull = heap.awaitFull(wasJustFull ? CALM_MILLIS : POLL_MILLIS);
+                if (!wasJustFull && !stopped) {
+                    if (heap.hasBeenFull()) {
+                        felix.repair();
+                    }
+                    check();
+                }
             }
+        } catch (InterruptedException e) {
+            // The component is stopping.
         }
     }
 

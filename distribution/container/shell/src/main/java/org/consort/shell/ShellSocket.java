@@ -19,6 +19,7 @@ import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.consort.commands.NodeServices;
 import org.consort.internal.Daemons;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
 
@@ -61,7 +62,7 @@ final class ShellSocket {
         this.unready = path.resolveSibling("shell.new");
         Files.deleteIfExists(unready);
         server.bind(UnixDomainSocketAddress.of(unready));
-        Daemons.start(this::accept, "consort-shell");
+        Daemons.start(FullHeap.retrying(this::accept), "consort-shell");
     }
 
     /** Closes the socket and all sessions. */
@@ -91,7 +92,7 @@ final class ShellSocket {
     private void accept() {
         try {
             awaitCommands();
-            if (server.isOpen()) {
+            if (server.isOpen() && Files.exists(unready)) {
                 Files.move(unready, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
             while (server.isOpen()) {

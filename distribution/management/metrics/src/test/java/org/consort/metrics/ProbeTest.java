@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -110,19 +109,12 @@ class ProbeTest {
     }
 
     @Test
-    void thread_that_is_silent_for_too_long_fails_liveness() {
-        Group.Status status = new Group.Status(
-                Group.State.ACTIVE,
-                Optional.empty(),
-                Optional.empty(),
-                List.of(),
-                List.of(),
-                List.of(),
-                List.of(),
-                false,
-                List.of(),
-                Duration.ofSeconds(2),
-                Duration.ofSeconds(31));
+    void member_that_needs_a_restart_fails_liveness() {
+        Group.Status status = single.group
+                .status()
+                .withState(
+                        Group.State.ACTIVE,
+                        List.of(new Group.Condition(Group.Condition.Kind.RESTART_NEEDED, "planted")));
 
         Result result = new NodeCheck(Probe.LIVE, () -> Health.of("orders", status)).execute();
 

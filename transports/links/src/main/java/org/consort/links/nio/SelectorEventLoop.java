@@ -10,6 +10,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.links.LinkEventLoop;
 import org.consort.links.handshake.HandshakeContext;
@@ -101,9 +102,10 @@ public class SelectorEventLoop implements LinkEventLoop {
     }
 
     private void run() {
+        Runnable iteration = FullHeap.retrying(this::runOnce);
         try {
             while (!stopping) {
-                runOnce();
+                iteration.run();
             }
         } finally {
             end();

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.links.LoopThreads;
 import org.consort.links.NetworkErrors;
@@ -81,7 +82,7 @@ public class SocketListener<C extends SocketGroupChannel> {
 
     /** Starts the listener's daemon thread with the given name. */
     final void start(String name) {
-        Thread thread = new Thread(this::run, name);
+        Thread thread = new Thread(FullHeap.retrying(this::run), name);
         thread.setDaemon(true);
         threads.add(thread);
         thread.start();

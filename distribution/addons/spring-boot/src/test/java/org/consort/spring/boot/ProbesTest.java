@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
-import java.lang.reflect.InvocationHandler;
-import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -14,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
+import org.consort.GroupListener;
 import org.consort.Node;
+import org.consort.View;
 import org.consort.host.ConsortNode;
 import org.consort.junit.ConsortExtension;
 import org.consort.processes.Await;
@@ -72,21 +72,25 @@ class ProbesTest {
         var blocked = applications.start(consort.group("c"), AVAILABILITY);
         consort.cut("c");
         consort.awaitState("c", Group.State.BLOCKED);
-        Group b = consort.group("b");
-        InvocationHandler losesReads = (proxy, method, arguments) -> switch (method.getName()) {
-            case "nonBlocking" -> proxy;
-            case "readPoint" -> new CompletableFuture<>();
-            default -> method.invoke(b, arguments);
-        };
-        var stuck = applications.start(
-                (Group) Proxy.newProxyInstance(Group.class.getClassLoader(), new Class<?>[] {Group.class}, losesReads),
-                AVAILABILITY);
+        var stuck = applications.start(consort.group("b"), AVAILABILITY);
+        CompletableFuture<Void> free = new CompletableFuture<>();
+        consort.group("b").listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                free.join();
+            }
+        });
 
         assertThrows(OutOfMemoryError.class, () -> Arrays.fill(new long[64][Integer.MAX_VALUE - 8], null));
 
-        Await.until("it is broken", () -> liveness(stuck) == LivenessState.BROKEN);
-        assertEquals(LivenessState.CORRECT, liveness(working));
-        assertEquals(LivenessState.CORRECT, liveness(blocked));
+        try {
+            Await.until("it is broken", () -> liveness(stuck) == LivenessState.BROKEN);
+            assertEquals(LivenessState.CORRECT, liveness(working));
+            assertEquals(LivenessState.CORRECT, liveness(blocked));
+        } finally {
+            free.complete(null);
+        }
+        Await.until("it works again", () -> liveness(stuck) == LivenessState.CORRECT);
     }
 
     @Test

@@ -60,8 +60,22 @@ public interface Environment {
         return false;
     }
 
-    /** Runs a task on an unspecified thread after the given delay, unless the returned registration is closed first. */
+    /**
+     * Runs a task on an unspecified thread after the given delay, unless the returned registration is closed first. If
+     * the task runs out of memory, it runs again.
+     */
     Registration after(long delayNanos, Runnable task);
+
+    /**
+     * Runs a check of real threads periodically, until the returned registration is closed. A simulation has no such
+     * threads, and never runs it.
+     */
+    default Registration watch(long periodNanos, Runnable check) {
+        return () -> {};
+    }
+
+    /** Starts threads for the tasks that are waiting because a full heap has ended their thread, or prevented it. */
+    default void resumeTasks() {}
 
     /**
      * Runs a background task on a separate thread. No caller waits for the task, so an implementation may also never

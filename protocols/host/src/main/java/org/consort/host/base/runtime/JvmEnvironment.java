@@ -8,24 +8,24 @@ import java.nio.file.Path;
 import java.security.AccessController;
 import java.security.PrivilegedAction;
 import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.consort.Registration;
 import org.consort.host.base.runtime.Environment.TaskExecutor;
 import org.consort.internal.Daemons;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.Timers;
 import org.consort.spi.Blocking;
 import org.slf4j.Logger;
 
@@ -45,7 +45,7 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
     private final DataDirectory dataDirectory;
     private final boolean keepsFiles;
     private final CrashReporter crashReporter;
-    private final ScheduledExecutorService alarms;
+    private final Timers alarms;
     private final Map<String, List<?>> suspendedGroups;
 
     /**
@@ -57,6 +57,8 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
      * The latest disk of each group, so that this environment can close it if the group does not end in time to do so.
      */
     private final Map<String, JvmDisk> disks = new ConcurrentHashMap<>();
+
+    private final Set<SerialExecutor> executors = Collections.newSetFromMap(new WeakHashMap<>());
 
     private Optional<Path> defaultDirectory = Optional.empty();
 
@@ -97,14 +99,29 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
         this.dataDirectory = new DataDirectory(dataDirectory);
         this.dataDirectory.deleteStaleTempDirectories();
         this.keepsFiles = keepsFiles;
-        this.alarms = Executors.newSingleThreadScheduledExecutor(named("consort-" + nodeName + "-alarms"));
+        this.alarms = new Timers("consort-" + nodeName + "-alarms");
         crashReporter.nodeOpened();
     }
 
     @Override
     public TaskExecutor executor(String group, String role) {
         Executor threads = threadsByRole.computeIfAbsent(role, unused -> newPool());
-        return new SerialExecutor("consort-" + group + "-" + role, task -> start(task, threads));
+        SerialExecutor executor = new SerialExecutor("consort-" + group + "-" + role, task -> start(task, threads));
+        synchronized (executors) {
+            executors.add(executor);
+        }
+        return executor;
+    }
+
+    @Override
+    public void resumeTasks() {
+        List<SerialExecutor> all;
+        synchronized (executors) {
+            all = new ArrayList<>(executors);
+        }
+        all.forEach(SerialExecutor::resume);
+        // The JDK replaces the thread behind the timeouts of all futures only when it gets a new task.
+        CompletableFuture.delayedExecutor(0, TimeUnit.SECONDS, Runnable::run).execute(() -> {});
     }
 
     private void start(Runnable task, Executor threads) {
@@ -164,13 +181,12 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public Registration after(long delayNanos, Runnable task) {
-        try {
-            Future<?> scheduled = alarms.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-            return () -> scheduled.cancel(false);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("a task was scheduled after the node was closed", e);
-            return () -> {};
-        }
+        return alarms.after(delayNanos, task);
+    }
+
+    @Override
+    public Registration watch(long periodNanos, Runnable check) {
+        return alarms.every(periodNanos, check);
     }
 
     @Override
@@ -276,19 +292,15 @@ public final class JvmEnvironment implements Environment, AutoCloseable {
 
     @Override
     public void close() {
-        if (alarms.isShutdown()) {
+        if (alarms.isClosed()) {
             return;
         }
-        alarms.shutdownNow();
+        alarms.closeNow();
         // The pools are not shut down, because a group that ends late still has futures to complete. Their idle threads
         // end at once instead.
         threadsByRole.values().forEach(threads -> threads.setKeepAliveTime(0, TimeUnit.SECONDS));
         crashReporter.nodeClosed();
         disks.values().forEach(JvmDisk::close);
         exposed.ifPresent(JvmEnvironment::close);
-    }
-
-    private static ThreadFactory named(String name) {
-        return task -> Daemons.create(task, name);
     }
 }

@@ -41,13 +41,28 @@ final class SerialExecutor implements Environment.TaskExecutor {
                 return false;
             }
             tasks.add(task);
-            if (isDraining || isStarting && System.nanoTime() - startingNanos < START_NANOS) {
+            if (!needsThread()) {
                 return true;
             }
-            isStarting = true;
-            startingNanos = System.nanoTime();
         }
         threads.execute(drain);
+        return true;
+    }
+
+    /** Requests another thread if tasks are waiting, and the last request seems to be lost. */
+    void resume() {
+        if (needsThread()) {
+            threads.execute(drain);
+        }
+    }
+
+    /** Returns true if the caller must request a thread. */
+    private synchronized boolean needsThread() {
+        if (isDraining || tasks.isEmpty() || (isStarting && System.nanoTime() - startingNanos < START_NANOS)) {
+            return false;
+        }
+        isStarting = true;
+        startingNanos = System.nanoTime();
         return true;
     }
 

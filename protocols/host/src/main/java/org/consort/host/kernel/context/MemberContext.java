@@ -64,7 +64,7 @@ public final class MemberContext {
     private boolean ejected;
     private String ejection = "";
     private String failedAt = "";
-    private @Nullable Throwable failure;
+    private volatile @Nullable Throwable failure;
     private @Nullable Throwable bug;
 
     /** @param path the member's first network path, on whose thread the member starts to run */
@@ -217,6 +217,11 @@ public final class MemberContext {
         }
         fail(failedAt, cause);
         return true;
+    }
+
+    /** Returns true if this member has {@linkplain #fail failed}, even if it has not ended yet. Thread-safe. */
+    public boolean hasFailed() {
+        return failure != null;
     }
 
     /** Records activity beyond the routine work of an idle group, so that the member is not treated as idle. */

@@ -12,17 +12,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.StringJoiner;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.internal.Daemons;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.Timers;
 import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
@@ -47,7 +44,7 @@ final class CheckpointReplicator implements AutoCloseable {
     private final JobTable table;
     private final CheckpointStore store;
     private final CheckpointTransfer transfer;
-    private final ScheduledExecutorService thread;
+    private final Timers thread;
 
     // The checks that have failed in this round and in the previous round. They are tracked so that a persistent
     // failure is logged only once.
@@ -64,11 +61,8 @@ final class CheckpointReplicator implements AutoCloseable {
         this.table = table;
         this.store = store;
         this.transfer = new CheckpointTransfer(group, store);
-        this.thread = new ScheduledThreadPoolExecutor(
-                1,
-                task -> Daemons.create(task, "consort-" + group.name() + "-checkpoints"),
-                new ThreadPoolExecutor.DiscardPolicy());
-        thread.execute(this::round);
+        this.thread = new Timers("consort-" + group.name() + "-checkpoints");
+        thread.after(0, this::round);
     }
 
     /**
@@ -80,8 +74,9 @@ final class CheckpointReplicator implements AutoCloseable {
         check("all jobs", this::checkAll);
         long pauseMillis = PAUSE_FACTOR * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos - copyingNanos);
         copyingNanos = 0;
-        thread.schedule(
-                this::round, Math.min(MAX_PERIOD_MILLIS, Math.max(PERIOD_MILLIS, pauseMillis)), TimeUnit.MILLISECONDS);
+        thread.after(
+                TimeUnit.MILLISECONDS.toNanos(Math.min(MAX_PERIOD_MILLIS, Math.max(PERIOD_MILLIS, pauseMillis))),
+                this::round);
     }
 
     CheckpointStore store() {
@@ -285,7 +280,7 @@ final class CheckpointReplicator implements AutoCloseable {
         try {
             check.run();
         } catch (IOException | RuntimeException e) {
-            if (!thread.isShutdown() && failing.add(subject) && !failedBefore.contains(subject)) {
+            if (!thread.isClosed() && failing.add(subject) && !failedBefore.contains(subject)) {
                 LOG.warn("group={} can't maintain the archives of {}: {}", group.name(), subject, e.toString());
             }
         } catch (InterruptedException e) {
@@ -295,7 +290,7 @@ final class CheckpointReplicator implements AutoCloseable {
 
     @Override
     public void close() {
-        thread.shutdownNow();
+        thread.closeNow();
         transfer.close();
     }
 }

@@ -14,10 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -35,8 +32,9 @@ import org.consort.database.DatabaseError;
 import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
-import org.consort.internal.Daemons;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.Timers;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
 import org.consort.scheduler.JobSpec;
@@ -79,7 +77,11 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final Absences absences;
     private final JobProgress progress;
     private final RemoteShellServer shell;
-    private final ScheduledExecutorService thread;
+    private final Timers timers;
+
+    /** Runs tasks on the thread of the timers. A task that runs out of memory is repeated before the next one. */
+    private final Executor thread;
+
     private final AtomicBoolean awake = new AtomicBoolean();
     private final Departure departure;
     private final StopCheck stopCheck = new StopCheck();
@@ -124,11 +126,10 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         this.shell = new RemoteShellServer(context);
         table.signatures().allowUnsigned(capacity.unprotected());
         this.capacity = capacity;
-        this.thread = new ScheduledThreadPoolExecutor(
-                1,
-                task -> Daemons.create(task, "consort-" + group.name() + "-scheduler"),
-                new ThreadPoolExecutor.DiscardPolicy());
-        thread.scheduleWithFixedDelay(this::wake, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        this.timers = new Timers("consort-" + group.name() + "-scheduler");
+        this.thread = task -> timers.after(0, FullHeap.retrying(task));
+        timers.every(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS), this::poll);
+        wake();
         stopBeforeLeaving();
     }
 
@@ -152,7 +153,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     Optional<String> handOver(Duration limit) {
         if (departure.begin(limit)) {
             wake();
-            thread.schedule(this::wake, Departure.TOGETHER_NANOS, TimeUnit.NANOSECONDS);
+            timers.after(Departure.TOGETHER_NANOS, this::wake);
         }
         return departure.progress();
     }
@@ -268,21 +269,23 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     /** Schedules a check of all jobs, unless one is already scheduled. */
     void wake() {
         if (awake.compareAndSet(false, true)) {
-            thread.execute(() -> {
-                awake.set(false);
-                try {
-                    try {
-                        reconcile();
-                    } finally {
-                        answerStopCheck();
-                    }
-                } catch (NotExecutedException e) {
-                    LOG.debug("group={} the database can't be read now; the next check tries again", group.name(), e);
-                } catch (RuntimeException e) {
-                    // It is safe to log and continue: the next check tries again, and the jobs are stored in the table.
-                    LOG.error("group={} the scheduler failed to process its jobs", group.name(), e);
-                }
-            });
+            thread.execute(this::poll);
+        }
+    }
+
+    private void poll() {
+        awake.set(false);
+        try {
+            try {
+                reconcile();
+            } finally {
+                answerStopCheck();
+            }
+        } catch (NotExecutedException e) {
+            LOG.debug("group={} the database can't be read now; the next check tries again", group.name(), e);
+        } catch (RuntimeException e) {
+            // It is safe to log and continue: the next check tries again, and the jobs are stored in the table.
+            LOG.error("group={} the scheduler failed to process its jobs", group.name(), e);
         }
     }
 
@@ -764,27 +767,34 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     /** Kills the remaining jobs, and records in the table that they were stopped. */
     @Override
     public void close() {
-        shutDown(thread);
+        timers.closeNow();
+        boolean hasStopped = awaitStop(() -> timers.awaitEnd(TimeUnit.SECONDS.toNanos(CLOSE_SECONDS)));
         slots.values().forEach(slot -> slot.handOver(name, Duration.ZERO));
         Blocking.awaitUninterruptibly(shell.clear(), TimeUnit.SECONDS.toNanos(CLOSE_SECONDS));
         // If this fails because the member has left, its offer no longer counts anyway.
         table.offers().withdraw(group.self());
-        shutDown(context.workers());
-        if (thread.isTerminated()) {
+        context.workers().shutdownNow();
+        awaitStop(() -> context.workers().awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS));
+        if (hasStopped) {
             reportStopped();
         }
         departure.done().complete(null);
     }
 
-    private void shutDown(ExecutorService threads) {
-        threads.shutdownNow();
+    private interface Stop {
+        boolean await() throws InterruptedException;
+    }
+
+    private boolean awaitStop(Stop stop) {
         try {
-            if (!threads.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("group={} a thread of the scheduler did not stop", group.name());
+            if (stop.await()) {
+                return true;
             }
+            LOG.warn("group={} a thread of the scheduler did not stop", group.name());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        return false;
     }
 
     /**

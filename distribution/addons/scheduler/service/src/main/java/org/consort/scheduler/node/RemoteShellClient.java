@@ -3,6 +3,7 @@ package org.consort.scheduler.node;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.ClosedDirectoryStreamException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,6 +26,7 @@ import org.consort.MemberId;
 import org.consort.Messenger;
 import org.consort.Outcome;
 import org.consort.internal.Daemons;
+import org.consort.internal.FullHeap;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobSpec;
 import org.consort.scheduler.checkpoint.CheckpointTransfer;
@@ -130,7 +132,8 @@ final class RemoteShellClient implements AutoCloseable {
         }
         Map<String, String> variables = writeFiles(visible);
         Mailbox mailbox = new Mailbox(folder.resolve("calls"));
-        closed.thenRun(Daemons.start(() -> forwardUntilClosed(mailbox), "consort-job-shell")::interrupt);
+        closed.thenRun(
+                Daemons.start(FullHeap.retrying(() -> forwardUntilClosed(mailbox)), "consort-job-shell")::interrupt);
         return variables;
     }
 
@@ -218,6 +221,9 @@ final class RemoteShellClient implements AutoCloseable {
             }
         } catch (IOException | MalformedException e) {
             failed(attempt.member(), e);
+        } catch (ClosedDirectoryStreamException e) {
+            // This is the run after one that was out of memory, and may have lost a request.
+            failed(attempt.member(), new IOException("the heap was full"));
         }
     }
 

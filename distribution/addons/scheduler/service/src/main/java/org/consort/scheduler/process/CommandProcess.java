@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consort.internal.Daemons;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.CheckpointPolicy;
 import org.consort.scheduler.Job;
@@ -119,7 +120,7 @@ public final class CommandProcess {
                 .start();
         CommandProcess run = new CommandProcess(job.spec(), invocation, launcher, guard);
         Thread reader = Daemons.start(run::readOutput, "consort-job-output");
-        Daemons.start(run::readReplies, "consort-job-guard");
+        Daemons.start(FullHeap.retrying(run::readReplies), "consort-job-guard");
         if (!run.hasStarted(START_TIMEOUT)) {
             run.finish(reader);
         }
@@ -129,7 +130,7 @@ public final class CommandProcess {
                     + run.tail.output(MESSAGE_BYTES).text().lines().findFirst().orElse("its guard does not answer"));
         }
         job.spec().limits().time().ifPresent(run::limit);
-        Daemons.start(() -> run.watch(reader), "consort-job");
+        Daemons.start(FullHeap.retrying(() -> run.watch(reader)), "consort-job");
         return run;
     }
 
@@ -457,7 +458,11 @@ public final class CommandProcess {
         byte[] buffer = new byte[BUFFER_BYTES];
         try (InputStream in = guard.getErrorStream()) {
             for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
-                tail.write(buffer, length);
+                try {
+                    tail.write(buffer, length);
+                } catch (OutOfMemoryError e) {
+                    // This part of the output is lost. Closing the pipe would kill the command.
+                }
             }
         } catch (IOException e) {
             // The JDK has closed the pipe because the process has ended: there is no more to read.

@@ -1,0 +1,41 @@
+package org.consort.internal;
+
+import java.lang.ref.ReferenceQueue;
+import java.lang.ref.SoftReference;
+
+/**
+ * Detects that the heap has been full, whichever thread got the error. The JVM clears all soft references before it
+ * throws an {@code OutOfMemoryError}. It also clears those that were not used for long, so ask the sensor every few
+ * seconds. It may report a heap that was only nearly full.
+ */
+public final class HeapSensor {
+
+    private final ReferenceQueue<Object> cleared = new ReferenceQueue<>();
+
+    private volatile SoftReference<Object> room = new SoftReference<>(new Object(), cleared);
+    private volatile boolean wasFull;
+
+    /** Returns true if the heap has been full since this sensor was created. May be called from any thread. */
+    public boolean hasBeenFull() {
+        return room.get() == null || wasFull;
+    }
+
+    /**
+     * Waits until the heap has been full once more. Only one thread may call this method.
+     *
+     * @return false if the time is up first
+     */
+    public boolean awaitFull(long millis) throws InterruptedException {
+        if (room.get() != null) {
+            cleared.remove(millis);
+        }
+        if (room.get() != null) {
+            return false;
+        }
+        wasFull = true;
+        // Keeps the cleared reference from ending the next wait.
+        cleared.poll();
+        room = new SoftReference<>(new Object(), cleared);
+        return true;
+    }
+}
