@@ -69,6 +69,7 @@ import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.member.LocalMember;
 import org.consort.host.member.MemberChannelHandler;
 import org.consort.host.retained.RetainedState;
+import org.consort.internal.HeapSensor;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Blocking;
 import org.consort.spi.Settings;
@@ -172,7 +173,7 @@ final class HostedGroup
         this.whenLeft = whenLeft;
         this.securityRefresher = new SecurityRefresher(name(), groupContext.security(), groupContext.environment());
         this.hangs = new HangDetector(name(), groupContext.settings().timing().suspicionNanos());
-        this.liveness = new Liveness(name(), new CurrentMember());
+        this.liveness = new Liveness(name(), new CurrentMember(), new HeapSensor()::hasBeenFull);
         this.ejections = groupContext.settings().rejoinBackoff();
         this.left = callbacks().future();
         this.grace = new LeaveGrace(

@@ -2,10 +2,10 @@ package org.consort.host;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.consort.Group;
 import org.consort.Group.Condition;
 import org.consort.Group.State;
-import org.consort.internal.HeapSensor;
 import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
 
@@ -45,14 +45,15 @@ final class Liveness {
 
     private final String group;
     private final Subject subject;
-    private final HeapSensor heap = new HeapSensor();
+    private final BooleanSupplier hasHeapBeenFull;
 
     private volatile int silentChecks;
     private volatile int checksWithoutRead;
     private volatile boolean hasRead;
     private boolean isReported;
 
-    Liveness(String group, Subject subject) {
+    Liveness(String group, Subject subject, BooleanSupplier hasHeapBeenFull) {
+        this.hasHeapBeenFull = hasHeapBeenFull;
         this.group = group;
         this.subject = subject;
     }
@@ -60,7 +61,7 @@ final class Liveness {
     /** Checks the member. Called once a second. */
     void check() {
         boolean isSilent = subject.isSilent();
-        boolean wasFull = heap.hasBeenFull();
+        boolean wasFull = hasHeapBeenFull.getAsBoolean();
         if (wasFull) {
             subject.resumeTasks();
         }
