@@ -210,6 +210,9 @@ class FailureTest extends Scenarios {
         List<String> applied = cluster.history("c").entries;
         cluster.submit("a", "full heap at c");
         cluster.submit("a", "later");
+        cluster.await("the failure", () -> !applied.isEmpty());
+        assertNotEquals(Group.State.ACTIVE, cluster.group("c").state());
+        assertFalse(cluster.group("c").status().isReady());
         cluster.awaitTogether("a", "b");
 
         assertEquals(Group.State.LEFT, cluster.group("c").state());

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.host.HostInternals;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.base.wire.Entries;
@@ -315,9 +316,11 @@ class ModelFailureTest extends Scenarios {
         cluster.history("a").add("boom");
         cluster.await(
                 "the failure", () -> a.state() == Group.State.LEFT && a.status().hasLastCopy());
+        assertTrue(Health.of(List.of(a)).isLive());
         fault.close();
 
         cluster.await("the rescue file", () -> a.status().rescueFiles().size() == 1);
+        cluster.await("the request for a restart", () -> !Health.of(List.of(a)).isLive());
     }
 
     @Test
