@@ -7,7 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.Message;
@@ -87,6 +90,50 @@ class MemberStatisticsTest extends Scenarios {
         assertTrue(heard.contains("ctruetrue"), heard.toString());
         assertEquals("silent", cluster.group("a").statistics().text("member.c.left"));
         assertFalse(cluster.group("a").spi().hasCrashed("c"));
+    }
+
+    @Test
+    void only_a_member_that_asked_to_leave_is_reported_as_left() {
+        List<String> names = List.of("a", "b", "c", "d", "e");
+        cluster.startAll("a", "b", "c", "d", "e");
+        Map<String, String> reasons = new TreeMap<>();
+        names.forEach(name -> recordReasons(name, reasons));
+
+        // Only the leader loses contact with e, so the others have no suspicion of their own.
+        cluster.cut("a", "e");
+        cluster.cut("e", "a");
+        cluster.await("b sees a departure", () -> reasons.containsKey("b e"));
+        cluster.heal();
+        cluster.awaitTogether("a", "b", "c", "d", "e");
+        cluster.await("e sees its own departure", () -> reasons.containsKey("e e"));
+        assertEquals("excluded", reasons.get("b e"));
+        assertEquals("excluded", reasons.get("e e"));
+
+        for (String leaver : List.of("d", "a")) {
+            cluster.group(leaver).leave();
+            for (String at : List.of("b", "c", "e")) {
+                cluster.await(at + " sees the leave", () -> reasons.containsKey(at + " " + leaver));
+                assertEquals("left", reasons.get(at + " " + leaver));
+            }
+        }
+    }
+
+    /** Records the reason for each departure when its view is delivered, under the key "OBSERVER MEMBER". */
+    private void recordReasons(String at, Map<String, String> reasons) {
+        Group group = cluster.group(at);
+        group.listen(new GroupListener() {
+            private View before = group.view();
+
+            @Override
+            public void onView(View view) {
+                before.members().stream()
+                        .filter(member -> !view.contains(member.id()))
+                        .forEach(member -> reasons.put(
+                                at + " " + member.name(),
+                                group.statistics().text("member." + member.name() + ".left", "-")));
+                before = view;
+            }
+        });
     }
 
     @Test

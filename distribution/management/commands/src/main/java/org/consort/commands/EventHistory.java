@@ -61,7 +61,7 @@ public final class EventHistory implements GroupListener {
         Map<String, String> why = new LinkedHashMap<>();
         Statistics statistics = group.statistics();
         for (String name : before == null ? List.<String>of() : others(before, installed)) {
-            why.put(name, statistics.text("member." + name + ".left", "left"));
+            why.put(name, statistics.text("member." + name + ".left", "unknown"));
         }
         facts.put("left", why);
         add("view", facts);

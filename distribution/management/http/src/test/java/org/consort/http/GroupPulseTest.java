@@ -78,7 +78,7 @@ class GroupPulseTest {
         assertEquals(List.of("b"), seen.events().get(1).get("joined"));
         List<Map<String, Object>> news = history.after(seen.last()).events();
         assertEquals(1, news.size());
-        assertEquals(Map.of("a", "left"), news.get(0).get("left"));
+        assertEquals(Map.of("a", "unknown"), news.get(0).get("left"));
     }
 
     @Test

@@ -54,6 +54,7 @@ final class CommonWork implements DutyCycle.Work {
                 FrameKind.MEMBER_REPORT,
                 (from, in, now) -> parts.statistics.onReport(from, MemberReport.read(in), now));
         routes.fromPeer(FrameKind.FAILURE, (from, in, now) -> parts.statistics.onFailureReport(from, in.getText()));
+        routes.fromPeer(FrameKind.LEAVING, (from, in, now) -> from.announcedLeave());
         routes.fromPeer(FrameKind.FORCE, (from, in, now) -> parts.forcedChange.onFrame(from, ForceFrame.read(in)));
     }
 

@@ -219,6 +219,7 @@ final class Ending {
      * true if this member has left the group cleanly, so that no member waits for it.
      */
     private boolean announceEnd(End end, String why) {
+        context.notes().leftView(end);
         if (end == End.FAILED || end == End.PROTOCOL_FAILED) {
             parts.statistics.announceFailure(why);
         }

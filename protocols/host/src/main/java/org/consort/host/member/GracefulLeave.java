@@ -21,17 +21,23 @@ final class GracefulLeave {
     private final MemberContext context;
     private final GroupState state;
     private final SubmissionQueue submissions;
+    private final MemberStatistics statistics;
 
     private final Supplier<MemberEnd.Request> request;
     private long drainUntilNanos;
     private long leaveUntilNanos;
 
     GracefulLeave(
-            MemberContext context, GroupState state, SubmissionQueue submissions, Supplier<MemberEnd.Request> request) {
+            MemberContext context,
+            GroupState state,
+            SubmissionQueue submissions,
+            MemberStatistics statistics,
+            Supplier<MemberEnd.Request> request) {
         this.request = request;
         this.context = context;
         this.state = state;
         this.submissions = submissions;
+        this.statistics = statistics;
     }
 
     /** Starts this member's graceful departure from the group, unless leaving was already requested. */
@@ -68,6 +74,7 @@ final class GracefulLeave {
                 // Tallies are still accepted, because the protocol may collect the other members' answers at this
                 // member until the view changes.
                 submissions.acceptTallies();
+                statistics.announceLeave(nowNanos);
                 state.protocol().leave(nowNanos);
             }
         }

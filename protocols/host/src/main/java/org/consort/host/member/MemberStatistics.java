@@ -14,6 +14,7 @@ import org.consort.host.base.metrics.LatencyHistogram;
 import org.consort.host.base.runtime.Environment;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.host.base.wire.MemberReport;
+import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
 import org.consort.host.kernel.epochs.Epochs;
@@ -74,7 +75,17 @@ final class MemberStatistics implements MembershipListener {
         EJECTED,
         DIED,
         SILENT,
-        LEFT
+        LEFT,
+        /** The member did not ask to leave, and this member has not suspected it. */
+        EXCLUDED,
+        /** This node has ended its own incarnation, in order to join again. */
+        REJOINED,
+        /** The group's version level has no notices that would tell {@link #LEFT} from {@link #EXCLUDED}. */
+        UNKNOWN;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
     MemberStatistics(
@@ -169,6 +180,16 @@ final class MemberStatistics implements MembershipListener {
         }
     }
 
+    /**
+     * Tells the other members that this member is about to leave at its own request. A view does not say why a member
+     * is missing. The notice goes directly to each member, so it is ahead of the view, which needs an agreement first.
+     */
+    void announceLeave(long nowNanos) {
+        if (state.levels().hasLeaveNotices()) {
+            sender.toMembers(FrameKind.LEAVING, new ByteWriter(), nowNanos);
+        }
+    }
+
     /** Logs the reason that another member has sent for its failure. */
     void onFailureReport(Peer from, String why) {
         if (from.isMember() || from.wasMember()) {
@@ -211,7 +232,7 @@ final class MemberStatistics implements MembershipListener {
         Map<String, Departure> departures = new HashMap<>();
         gone.forEach((id, why) -> {
             departures.put(id.name(), why);
-            all.put(name(id, "left"), why.name().toLowerCase(Locale.ROOT));
+            all.put(name(id, "left"), why.label());
         });
         departuresByName = departures;
         // Lags are measured from the most advanced member, so this member is itself behind if another member is ahead
@@ -232,14 +253,30 @@ final class MemberStatistics implements MembershipListener {
      * Returns the reason why a peer has left the view. A member that leaves gracefully closes its links in an orderly
      * way, so that its closed port is not taken as evidence of a crash.
      */
-    private static Departure departureReason(Peer peer) {
+    private Departure departureReason(Peer peer) {
         if (peer.isEjected()) {
             return Departure.EJECTED;
         }
         if (peer.isGone()) {
             return Departure.DIED;
         }
-        return peer.hasDeparted() ? Departure.SILENT : Departure.LEFT;
+        if (peer.hasDeparted()) {
+            return Departure.SILENT;
+        }
+        if (peer.hasAnnouncedLeave()) {
+            return Departure.LEFT;
+        }
+        return state.levels().hasLeaveNotices() ? Departure.EXCLUDED : Departure.UNKNOWN;
+    }
+
+    /** Returns the reason why an earlier incarnation of this node has left the view. */
+    private static Departure departureReason(End end) {
+        return switch (end) {
+            case LEFT -> Departure.LEFT;
+            case EXCLUDED -> Departure.EXCLUDED;
+            case EJECTED -> Departure.EJECTED;
+            case DIVERGED, MUST_REJOIN, FAILED, PROTOCOL_FAILED, MOVED -> Departure.REJOINED;
+        };
     }
 
     private void put(Statistics.Builder all, Peer peer, @Nullable ReceivedReport last, long ahead) {
@@ -272,6 +309,10 @@ final class MemberStatistics implements MembershipListener {
     /** Adds the latest published statistics. May be called from any thread. */
     void describe(Statistics.Builder into) {
         into.putAll(published);
+        context.notes()
+                .lastEnd()
+                .ifPresent(end -> into.put(
+                        name(context.self(), "left"), departureReason(end).label()));
     }
 
     /**

@@ -32,7 +32,7 @@ final class Serving implements Role {
         this.parts = parts;
         this.probe = new PartitionProbe(parts.context, parts.peers, parts.paths, parts.search);
         this.voterChanges = new VoterChanges(parts.context, parts.state, parts.peers, parts.sender);
-        this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, owner::request);
+        this.leave = new GracefulLeave(parts.context, parts.state, parts.submissions, parts.statistics, owner::request);
         this.slowFollower = new SlowFollower(parts.context, parts.state, parts.storage, parts.logs);
         parts.membership.subscribe(probe);
         FrameDispatcher.Routes routes = frames.in(Phase.SERVING);

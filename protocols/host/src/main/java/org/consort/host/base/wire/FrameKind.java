@@ -92,6 +92,12 @@ public final class FrameKind {
      */
     public static final int FAILURE = 42;
 
+    /**
+     * Reports that the sender is about to leave at its own request. The body is empty. It only informs operators; no
+     * decision depends on it.
+     */
+    public static final int LEAVING = 43;
+
     /** A part of the stream of direct messages, or an acknowledgement: see {@code direct.ReliableLink}. */
     public static final int DIRECT = 20;
 

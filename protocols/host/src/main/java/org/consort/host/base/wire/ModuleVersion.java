@@ -21,10 +21,13 @@ public record ModuleVersion(String name, WireVersion wire) {
      * new minor number, and must not take effect until the group's version level has reached that number, because
      * members ignore entries that they can't decode.
      */
-    public static final ModuleVersion HOST = new ModuleVersion(VersionLevel.HOST, new WireVersion(1, 1));
+    public static final ModuleVersion HOST = new ModuleVersion(VersionLevel.HOST, new WireVersion(1, 2));
 
     /** The host's version level from which the group remembers a checksum with the ID of each message. */
     public static final int ID_CHECKSUMS = 1;
+
+    /** The host's version level from which a member sends {@link FrameKind#LEAVING} before it leaves. */
+    public static final int LEAVE_NOTICES = 2;
 
     /** Parses the text form. A text without a version denotes the first wire version. */
     public static ModuleVersion parse(String text) {

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.consort.host.base.wire.CrashReport;
@@ -35,6 +36,7 @@ public final class RecoveryNotes {
 
     private volatile boolean isRedirected;
     private volatile boolean isDistrusted;
+    private volatile Optional<End> lastEnd = Optional.empty();
 
     /** Records an incarnation number that the next incarnation must exceed, regardless of the clock. */
     public void noteIncarnation(long incarnation) {
@@ -98,6 +100,16 @@ public final class RecoveryNotes {
         if (reports.stream().noneMatch(known -> known.member().equals(report.member()))) {
             ended(report);
         }
+    }
+
+    /** Records why an incarnation that was in the view has ended. */
+    public void leftView(End end) {
+        lastEnd = Optional.of(end);
+    }
+
+    /** Returns why this node was last removed from the view, if it ever was. May be called from any thread. */
+    public Optional<End> lastEnd() {
+        return lastEnd;
     }
 
     /** Returns the crash reports of this node's last few incarnations. */

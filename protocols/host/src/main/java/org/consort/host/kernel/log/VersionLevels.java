@@ -84,6 +84,11 @@ public final class VersionLevels {
         return level(VersionLevel.HOST) >= ModuleVersion.ID_CHECKSUMS;
     }
 
+    /** Returns true if every member notifies the others before it leaves at its own request. */
+    public boolean hasLeaveNotices() {
+        return level(VersionLevel.HOST) >= ModuleVersion.LEAVE_NOTICES;
+    }
+
     /** Returns true if the group uses the given model. May be called from any thread. */
     public boolean has(String model) {
         return levels.containsKey(model);

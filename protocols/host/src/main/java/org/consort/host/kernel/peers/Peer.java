@@ -82,6 +82,7 @@ public final class Peer {
     private long viewNumber;
     private long slowUntilNanos = Long.MIN_VALUE;
     private boolean isAway;
+    private boolean hasAnnouncedLeave;
     private boolean hasSentDirectEarly;
 
     Peer(MemberId id, NetworkPath path) {
@@ -386,6 +387,15 @@ public final class Peer {
 
     public boolean isAway() {
         return isAway;
+    }
+
+    /** Records this peer's notice that it leaves at its own request. */
+    public void announcedLeave() {
+        hasAnnouncedLeave = true;
+    }
+
+    public boolean hasAnnouncedLeave() {
+        return hasAnnouncedLeave;
     }
 
     public boolean isPausing(long nowNanos) {
