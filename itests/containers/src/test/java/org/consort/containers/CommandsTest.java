@@ -65,11 +65,12 @@ class CommandsTest {
         0 db delete t@ 007 -> REVISION
         0 lock take t@ k --lease 1d --wait 5s -> LOCK TOKEN
         0 lock list -> a true
-        0 inventory locks K --offset 1 --limit 1 -> WAITERS k t1 a - TOTAL 3
+        0 inventory locks K --offset 1 --limit 1 -> WAITERS BLOCKED k t1 a - - TOTAL 3
         1 inventory locks --offset -1 -> must be at least 0
         0 inventory elections -> LEADER CANDIDATES
         0 inventory maps -> SIZE BYTES
         0 inventory queues -> NAME SIZE
+        0 inventory tables t@ -> NAME SIZE BYTES t[0-9]
         0 inventory services -> REPLICATION REPLICAS
         0 inventory features -> VERSION BUNDLES
         0 inventory regions -> BYTES ALLOCATED

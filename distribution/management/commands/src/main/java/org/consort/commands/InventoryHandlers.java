@@ -15,10 +15,11 @@ final class InventoryHandlers {
     static List<Command> commands() {
         return List.of(
                 command("elections", "List elections with their leaders", "leader candidates"),
-                command("locks", "List locks with their holders and waiters", "table holders waiters")
+                command("locks", "List locks with their holders and waiters", "table holders waiters blocked=blockedBy")
                         .example("invoice --limit 20"),
                 command("maps", "List maps with their sizes", "size bytes"),
                 command("queues", "List the queues that have items", "size"),
+                command("tables", "List all tables with their sizes", "size bytes"),
                 command(
                         "services",
                         "List replicated services with their replicas",

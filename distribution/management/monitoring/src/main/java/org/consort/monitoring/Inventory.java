@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.NotExecutedException;
@@ -47,11 +49,13 @@ public final class Inventory {
 
     /** The names of the inventory lists, one for each kind of item that can be listed. */
     public static final List<String> LISTS =
-            List.of("elections", "locks", "maps", "queues", "services", "regions", "agreements", "voters");
+            List.of("elections", "locks", "maps", "queues", "tables", "services", "regions", "agreements", "voters");
 
     private static final String LEADERS = "objects.leaders";
+    private static final String LOCKS = "objects.locks";
     private static final String QUEUES = "objects.queues";
     private static final String MAP_PREFIX = "map.";
+    private static final int BLOCKERS_LIMIT = 8;
 
     private final Group group;
     private final Predicate<String> isReadable;
@@ -59,7 +63,7 @@ public final class Inventory {
     /**
      * Selects one page of a list. Lists are sorted by name.
      *
-     * @param search text that the names must contain, ignoring case
+     * @param search text that an item's name, or a lock's table, must contain, ignoring case
      * @param offset how many matches to skip
      * @param limit the maximum number of items
      */
@@ -76,10 +80,34 @@ public final class Inventory {
     /**
      * An item of a list. Its details can be expensive, so they are computed only if the item is on the requested page.
      */
-    private record Item(String name, Supplier<Map<String, Object>> details) {}
+    private record Item(String name, String table, Supplier<Map<String, Object>> details) {
+        Item(String name, Supplier<Map<String, Object>> details) {
+            this(name, "", details);
+        }
+
+        /** All named locks are in one table, so a part of that table's name must not match them all. */
+        boolean matches(String search) {
+            return name.toLowerCase(Locale.ROOT).contains(search)
+                    || (table.equals(LOCKS)
+                            ? table.equals(search)
+                            : table.toLowerCase(Locale.ROOT).contains(search));
+        }
+    }
 
     private record LockedKeys(String table, KeyRange range) {
+        LockedKeys(LockRequest.Scope scope) {
+            this(scope.table(), scope.range());
+        }
+
+        boolean overlaps(LockedKeys other) {
+            return table.equals(other.table)
+                    && (range.contains(other.range.from()) || other.range.contains(range.from()));
+        }
+
         String name() {
+            if (range.equals(KeyRange.all())) {
+                return "(whole table)";
+            }
             return range.equals(KeyRange.only(range.from())) ? range.from().toString() : range.toString();
         }
     }
@@ -116,8 +144,7 @@ public final class Inventory {
 
     private static Map<String, Object> page(Stream<Item> items, Page page) {
         String search = page.search().toLowerCase(Locale.ROOT);
-        List<Item> matches = items.filter(
-                        item -> item.name().toLowerCase(Locale.ROOT).contains(search))
+        List<Item> matches = items.filter(item -> item.matches(search))
                 .sorted(Comparator.comparing(Item::name))
                 .toList();
         return Map.of(
@@ -143,6 +170,7 @@ public final class Inventory {
             case "locks" -> locks();
             case "maps" -> maps();
             case "queues" -> queues();
+            case "tables" -> tables();
             case "services" -> services();
             case "regions" -> regions();
             case "agreements" -> agreements();
@@ -153,7 +181,7 @@ public final class Inventory {
     }
 
     private Stream<Item> elections() {
-        return requests(LEADERS::equals)
+        return requests(linearizable(group, Database::locks), LEADERS::equals)
                 .map(each -> new Item(
                         each.getKey().name(),
                         () -> Map.of(
@@ -162,23 +190,52 @@ public final class Inventory {
     }
 
     private Stream<Item> locks() {
-        return requests(table -> !table.equals(LEADERS))
+        List<LockInfo> all = linearizable(group, Database::locks);
+        Map<Long, LockInfo> byId = all.stream().collect(Collectors.toMap(LockInfo::lock, lock -> lock));
+        return requests(all, table -> !table.equals(LEADERS))
                 .map(each -> new Item(
-                        each.getKey().name(),
-                        () -> Map.of(
-                                "table", each.getKey().table(),
-                                "holders", members(each.getValue(), true),
-                                "waiters", members(each.getValue(), false))));
+                        each.getKey().name(), each.getKey().table(), () -> lock(each.getKey(), each.getValue(), byId)));
+    }
+
+    /** Returns the details of a lock. They name the requests for other keys that keep its waiters from getting it. */
+    private Map<String, Object> lock(LockedKeys keys, List<LockInfo> requests, Map<Long, LockInfo> byId) {
+        Map<String, Object> facts = new HashMap<>(
+                Map.of("table", keys.table(), "holders", members(requests, true), "waiters", members(requests, false)));
+        Set<Long> listed = requests.stream().map(LockInfo::lock).collect(Collectors.toSet());
+        List<String> blockers = requests.stream()
+                .flatMap(waiter -> waiter.waitsFor().stream()
+                        .filter(id -> !listed.contains(id))
+                        .flatMap(id -> Stream.ofNullable(byId.get(id)))
+                        .map(blocker -> describe(blocker, waiter)))
+                .distinct()
+                .limit(BLOCKERS_LIMIT)
+                .toList();
+        if (!blockers.isEmpty()) {
+            facts.put("blockedBy", blockers);
+        }
+        return facts;
+    }
+
+    /** Says which member blocks a waiter, and with which keys if the client may read their table. */
+    private String describe(LockInfo blocker, LockInfo waiter) {
+        String keys = blocker.scopes().stream()
+                .map(LockedKeys::new)
+                .filter(its -> isReadable.test(its.table())
+                        && waiter.scopes().stream().map(LockedKeys::new).anyMatch(its::overlaps))
+                .findFirst()
+                .map(its -> its.name() + " in " + its.table())
+                .orElse("another lock");
+        return blocker.member().name() + (blocker.token().isPresent() ? " holds " : " waits for ") + keys;
     }
 
     /** Returns the lock requests for each key or range of the selected tables, oldest request first. */
-    private Stream<Map.Entry<LockedKeys, List<LockInfo>>> requests(Predicate<String> tables) {
+    private Stream<Map.Entry<LockedKeys, List<LockInfo>>> requests(List<LockInfo> locks, Predicate<String> tables) {
         Map<LockedKeys, List<LockInfo>> requests = new LinkedHashMap<>();
         Map<String, Boolean> isListed = new HashMap<>();
-        for (LockInfo lock : linearizable(group, Database::locks)) {
+        for (LockInfo lock : locks) {
             for (LockRequest.Scope scope : lock.scopes()) {
                 if (isListed.computeIfAbsent(scope.table(), tables.and(isReadable)::test)) {
-                    requests.computeIfAbsent(new LockedKeys(scope.table(), scope.range()), keys -> new ArrayList<>())
+                    requests.computeIfAbsent(new LockedKeys(scope), keys -> new ArrayList<>())
                             .add(lock);
                 }
             }
@@ -194,11 +251,14 @@ public final class Inventory {
     }
 
     private Stream<Item> maps() {
+        return tables().filter(table -> table.name().startsWith(MAP_PREFIX))
+                .map(table -> new Item(table.name().substring(MAP_PREFIX.length()), table.details()));
+    }
+
+    private Stream<Item> tables() {
         return database().tables().values().stream()
-                .filter(table -> table.name().startsWith(MAP_PREFIX) && isReadable.test(table.name()))
-                .map(table -> new Item(
-                        table.name().substring(MAP_PREFIX.length()),
-                        () -> Map.of("size", table.rows(), "bytes", table.bytes())));
+                .filter(table -> isReadable.test(table.name()))
+                .map(table -> new Item(table.name(), () -> Map.of("size", table.rows(), "bytes", table.bytes())));
     }
 
     /**

@@ -10,6 +10,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
 import org.consort.NotExecutedException;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.KeyRange;
+import org.consort.database.LockRequest;
 import org.consort.equilibrium.Average;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
@@ -60,6 +64,24 @@ class InventoryTest {
 
         consort.kill("b");
         await("elections", "[{name=billing, candidates=[], leader=c}]");
+    }
+
+    @Test
+    void locks_are_found_by_their_table_and_name_the_range_that_blocks_them() throws Exception {
+        Database b = consort.group("b").get(Database.class);
+        b.create("orders").join();
+        b.lock(LockRequest.exclusive("orders", KeyRange.all())).join();
+        var unused = consort.group("c").get(Database.class).lock(LockRequest.exclusive("orders", Key.of("17")));
+        await(
+                "locks",
+                "[{name=(whole table), holders=[b], table=orders, waiters=[]},"
+                        + " {name=17, blockedBy=[b holds (whole table) in orders], holders=[], table=orders, waiters=[c]}]");
+        assertEquals("[{name=orders, bytes=0, size=0}]", items("tables"));
+
+        DistributedLock.of(consort.group("a"), "invoice").lock();
+        assertEquals(2, read("locks", "ORD", 0, 10).get("total"));
+        assertEquals(0, read("locks", "lock", 0, 10).get("total"));
+        assertEquals(1, read("locks", "objects.locks", 0, 10).get("total"));
     }
 
     @Test
