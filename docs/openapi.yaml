@@ -592,13 +592,13 @@ paths:
   /v1/groups/{group}/inventory/{list}:
     parameters:
       - $ref: "#/components/parameters/group"
-      - { name: list, in: path, required: true, description: "features and standby come from add-ons. Other extensions may add more", schema: { type: string, examples: [elections, locks, maps, queues, services, regions, agreements, voters, features, standby] } }
+      - { name: list, in: path, required: true, description: "features and standby come from add-ons. Other extensions may add more", schema: { type: string, examples: [elections, locks, maps, queues, tables, services, regions, agreements, voters, features, standby] } }
     get:
       operationId: getInventory
       summary: Read a page of one of the console's lists
       description: Elections, locks and standby services are linearizable, and fail while the group is blocked. The other lists are local.
       parameters:
-        - { name: search, in: query, description: "Text that the names must contain, in any case", schema: { type: string } }
+        - { name: search, in: query, description: "Text that an item's name, or a lock's table, must contain, in any case. The table objects.locks matches only its full name", schema: { type: string } }
         - { name: offset, in: query, description: "How many matches to skip", schema: { type: integer, minimum: 0, default: 0 } }
         - { name: limit, in: query, schema: { type: integer, minimum: 1, maximum: 1000, default: 100 } }
       responses:
@@ -625,8 +625,9 @@ paths:
                         table: { type: string, description: "Locks: the table of the key or range" }
                         holders: { type: array, items: { type: string }, description: "Locks: the member of each granted request" }
                         waiters: { type: array, items: { type: string }, description: "Locks: the member of each waiting request, the oldest first" }
-                        size: { type: integer, description: "Maps: the entries. Queues: the items that are not acknowledged. Agreements: the entries of a max-map" }
-                        bytes: { type: integer, description: "Maps: the size that counts towards the quota. Regions: the size" }
+                        blockedBy: { type: array, items: { type: string }, description: "Locks: up to 8 requests for other keys or ranges that block the waiters, in words. Absent if there are none" }
+                        size: { type: integer, description: "Maps and tables: the entries. Queues: the items that are not acknowledged. Agreements: the entries of a max-map" }
+                        bytes: { type: integer, description: "Maps and tables: the size that counts towards the quota. Regions: the size" }
                         role: { type: string, description: "Voters: as in getVoters" }
                         state: { type: string, description: "Voters: as in getVoters. Standby: starting, active, stopping or down. Agreements: empty, converging or settled" }
                         disk: { type: string, description: "Voters: as in getVoters" }
@@ -1408,13 +1409,29 @@ paths:
       operationId: streamPulse
       summary: Stream the group's status once a second
       description: >
-        Server-Sent Events with counters, not messages, at the same rate under any load. The console uses this stream.
+        Server-Sent Events with counters, not messages, at the same rate under any load.
         The first event includes the whole history, and up to two minutes of earlier rates if another client was watching.
       responses:
         "200":
           description: An endless stream of one pulse per second
           content:
             text/event-stream:
+              schema: { $ref: "#/components/schemas/Pulse" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/pulse/latest:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: getPulse
+      summary: Read the group's latest pulse, without a stream
+      description: The console asks for this once a second.
+      parameters:
+        - { name: after, in: query, description: "The cursor of the previous pulse. Without it, or after a restart of the node, the response is a first pulse", schema: { type: string } }
+      responses:
+        "200":
+          description: A pulse that is less than a second old
+          content:
+            application/json:
               schema: { $ref: "#/components/schemas/Pulse" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/history:
@@ -1880,7 +1897,8 @@ components:
           properties:
             models: { type: array, items: { type: string } }
             members: { type: array, items: { $ref: "#/components/schemas/Fellow" } }
-        events: { type: array, items: { $ref: "#/components/schemas/Happening" }, description: "The events since the previous pulse" }
+        events: { type: array, items: { $ref: "#/components/schemas/Happening" }, description: "The events since the previous pulse; in the first pulse, the whole history" }
+        cursor: { type: string, description: "Only in getPulse: the value of 'after' for the next request" }
     Rates:
       type: object
       required: [time, entries, bytes, read, delivery]
@@ -1891,7 +1909,7 @@ components:
         bytes: { type: integer, description: "Bytes delivered on this node per second" }
         read:
           type: object
-          description: The latency of this node's probe reads, which are linearizable; empty if none completed
+          description: The latency of this node's probe reads, which are linearizable; empty if none completed, or the group is not active
           properties: { medianMicros: { type: integer }, maxMicros: { type: integer } }
         delivery:
           type: object
@@ -1978,8 +1996,8 @@ components:
         joined: { type: array, items: { type: string }, description: "For view events" }
         left:
           type: object
-          description: "For view events, the members that left, with the reason: died (its process ended), silent (it stopped responding), ejected (by a model) or left (voluntarily)"
-          additionalProperties: { enum: [died, silent, ejected, left] }
+          description: "For view events, the members that left, with the reason as in the statistic member.NAME.left. It is also unknown if this node was out of the group at the time"
+          additionalProperties: { enum: [left, died, silent, excluded, ejected, rejoined, unknown] }
         member: { type: string, description: "For suspicion events" }
         suspected: { type: boolean, description: "For suspicion events. False if the member has responded again" }
         why: { type: string }

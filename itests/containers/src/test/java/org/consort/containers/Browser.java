@@ -17,7 +17,9 @@ import org.openqa.selenium.By;
 import org.openqa.selenium.NoSuchElementException;
 import org.openqa.selenium.OutputType;
 import org.openqa.selenium.StaleElementReferenceException;
+import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriver;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
@@ -72,6 +74,36 @@ final class Browser implements AutoCloseable {
         driver.get(address);
     }
 
+    /** Opens a page in a new window. Unlike tabs, all windows stay visible. */
+    void openWindow(String address) {
+        driver.switchTo().newWindow(WindowType.WINDOW).get(address);
+    }
+
+    /** Returns the ID of the current window. */
+    String window() {
+        return driver.getWindowHandle();
+    }
+
+    void switchTo(String window) {
+        driver.switchTo().window(window);
+    }
+
+    /** Forgets the errors that the browser has logged. */
+    void clearLog() {
+        driver.manage().logs().get(LogType.BROWSER);
+    }
+
+    /** Closes all windows but the current one. */
+    void closeOtherWindows() {
+        String current = driver.getWindowHandle();
+        for (String window : driver.getWindowHandles()) {
+            if (!window.equals(current)) {
+                driver.switchTo().window(window).close();
+            }
+        }
+        driver.switchTo().window(current);
+    }
+
     private static Stream<Path> onPath(String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(folder -> Path.of(folder, name))
@@ -95,6 +127,12 @@ final class Browser implements AutoCloseable {
         } catch (NoSuchElementException | StaleElementReferenceException e) {
             // The element may be missing or stale, because the page is redrawn each second.
             return "";
+        } catch (WebDriverException e) {
+            // This is how the driver reports a stale element while the page reloads itself.
+            if (String.valueOf(e.getMessage()).contains("does not belong to the document")) {
+                return "";
+            }
+            throw e;
         }
     }
 

@@ -18,9 +18,11 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
+import org.consort.Health;
 import org.consort.commands.Extension;
 import org.consort.commands.LocalEndpoint;
 import org.consort.commands.NodeServices;
+import org.consort.monitoring.HealthFacts;
 
 /**
  * A fake node that serves the distribution's console with a group state supplied by the test. It covers states and
@@ -29,7 +31,7 @@ import org.consort.commands.NodeServices;
  */
 final class CannedNode implements AutoCloseable {
 
-    private static final String PULSE = "v1/groups/main/pulse";
+    private static final String PULSE = "v1/groups/main/pulse/latest";
 
     private static final ObjectMapper JSON = new ObjectMapper();
     private final OpenApiContract openApi = new OpenApiContract(Path.of("../../docs/openapi.yaml"));
@@ -37,6 +39,7 @@ final class CannedNode implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     private volatile ObjectNode pulse = JSON.createObjectNode();
     private final NodeServices node = new NodeServices();
+    private volatile String health = "";
     private volatile int refusalStatus;
     private volatile String refusal = "";
 
@@ -50,10 +53,9 @@ final class CannedNode implements AutoCloseable {
                         exchange,
                         200,
                         "{\"protocols\": [\"quorum\", \"ring\"], \"transports\": [\"aeron\", \"tcp\"]}"));
-        // The event stream ends after each status update (pulse), and the browser then reconnects.
-        server.createContext(
-                "/" + PULSE,
-                exchange -> send(exchange, 200, "text/event-stream", "retry: 100\ndata: " + pulse + "\n\n"));
+        server.createContext("/" + PULSE, exchange -> answer(exchange, 200, pulse.toString()));
+        server.createContext("/v1/health", exchange -> answer(exchange, 200, health));
+        showProblems();
         server.createContext(
                 "/v1/groups/main/stack",
                 exchange -> answer(exchange, refusalStatus, JSON.writeValueAsString(Map.of("detail", refusal))));
@@ -100,6 +102,13 @@ final class CannedNode implements AutoCloseable {
     void show(ObjectNode next) throws IOException {
         openApi.check(new Curl("GET", address() + PULSE, ""), 200, next.toString());
         pulse = next.deepCopy();
+    }
+
+    /** Sets the node's list of problems. */
+    void showProblems(Health.Problem... problems) throws IOException {
+        String next = JSON.writeValueAsString(HealthFacts.of(new Health(List.of(problems))));
+        openApi.check(new Curl("GET", address() + "v1/health", ""), 200, next);
+        health = next;
     }
 
     /** Makes the node report a scheduler with these open and finished jobs, both given as JSON. */

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.consort.Health;
+import org.consort.Health.Severity;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,6 +65,10 @@ class ConsolePageTest {
         browser.await("#foot", "As seen by");
     }
 
+    private static Health.Problem problem(Severity severity, String message) {
+        return new Health.Problem("SOME_CODE", "main", severity, "", message, false);
+    }
+
     @Test
     void a_blocked_group_shows_the_reason_and_does_not_look_like_a_healthy_one() throws Exception {
         ObjectNode pulse = CannedNode.pulse("quorum", THREE);
@@ -72,12 +78,11 @@ class ConsolePageTest {
         browser.click("#stack label", "ring");
         browser.await("#stack button", "Switch to ring");
 
-        pulse.withObject("/group")
-                .put("state", "BLOCKED")
-                .put("why", "too few of the voters are reachable; waiting for b, c");
+        pulse.withObject("/group").put("state", "BLOCKED");
+        node.showProblems(problem(Severity.NOT_READY, "too few of the voters are reachable; waiting for b, c"));
         node.show(pulse);
         browser.await("h1", "The group is blocked at a");
-        browser.await("#story", "Too few of the voters are reachable; waiting for b, c.");
+        browser.await("#problems", "too few of the voters are reachable; waiting for b, c");
         assertNotEquals(calm, browser.ask(COLOUR));
         assertEquals(true, browser.ask(IS_DISARMED), "a blocked group can't switch");
         browser.await("#groups", "main blocked");
@@ -164,16 +169,109 @@ class ConsolePageTest {
     }
 
     @Test
-    void warning_is_shown_for_a_group_that_is_still_active() throws Exception {
+    void headline_and_problems_follow_the_list_of_the_node() throws Exception {
         ObjectNode pulse = CannedNode.pulse("ring", THREE);
-        pulse.withObject("/group").put("why", "another group with this name is running, with x");
+        node.showProblems(problem(Severity.NOTICE, "<b>a rescue file</b>"));
         open(pulse);
-        browser.await("#story", "Another group with this name is running, with x.");
+        browser.await("#problems", "notice\n<b>a rescue file</b>");
+        browser.await("h1", "Healthy, and can tolerate 1 failure");
+
+        node.showProblems(problem(Severity.NOT_LIVE, "a thread is stuck"));
+        browser.await("h1", "This node needs a restart");
+        node.showProblems(problem(Severity.NOT_READY, "a model has failed"));
+        browser.await("h1", "This node is not ready");
+        node.showProblems(problem(Severity.DEGRADED, "another group with this name is running, with x"));
+        browser.await("#problems", "another group with this name is running, with x");
+        browser.await("#groups", "main degraded");
         browser.await("h1", "Degraded, but can tolerate 1 more failure");
 
         pulse.withObject("/group/members/2").put("suspected", true);
         node.show(pulse);
         browser.await("h1", "Degraded, and can't tolerate a failure");
+    }
+
+    @Test
+    void page_follows_the_url_and_the_back_button() throws Exception {
+        String selected = "#inventory [aria-selected=true]";
+        open(CannedNode.pulse("ring", THREE));
+        browser.open(node.address() + "#group=main&list=locks&search=invoice");
+        browser.await(selected, "Locks");
+        assertEquals("invoice", browser.ask("return document.querySelector('#inventory input').value"));
+
+        browser.click("#inventory button", "Maps");
+        browser.await(selected, "Maps");
+        browser.ask("document.querySelector('.skip').focus()");
+        assertEquals("members", browser.press(Keys.ENTER).getDomAttribute("id"));
+        assertEquals("#group=main&list=maps&search=invoice", browser.ask("return location.hash"));
+        browser.ask("history.back()");
+        browser.await(selected, "Locks");
+        browser.ask("history.back()");
+        browser.await(selected, "Elections");
+        assertEquals("", browser.ask("return document.querySelector('#inventory input').value"));
+
+        browser.open(node.address() + "#list=constructor");
+        browser.await("#inventory", "There is no list ‘constructor’.");
+    }
+
+    @Test
+    void unknown_group_is_not_replaced_by_another_one() throws Exception {
+        open(CannedNode.pulse("ring", THREE));
+        browser.open(node.address() + "#group=<i>orders");
+        browser.await("h1", "This node has no group ‘<i>orders’");
+        assertEquals("", browser.text("#members"));
+        browser.screenshot("unknown-group");
+
+        browser.click("#groups a", "main");
+        browser.await("h1", "Healthy");
+    }
+
+    @Test
+    void history_continues_with_the_events_of_a_restarted_node() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("ring", THREE);
+        ObjectNode event = pulse.withArray("/events").addObject();
+        event.put("id", 7).put("time", 1).put("type", "state").put("state", "BLOCKED");
+        open(pulse);
+        browser.await("#history", "The group was blocked");
+
+        event.put("id", 1).put("state", "ACTIVE");
+        node.show(pulse);
+        browser.await("#history", "This node became active");
+        assertEquals(1L, browser.ask("return document.querySelectorAll('#history li').length"));
+    }
+
+    @Test
+    void latency_is_not_shown_when_the_last_sample_has_none() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("ring", THREE);
+        pulse.withObject("/rates/read").put("medianMicros", 400).put("maxMicros", 900);
+        open(pulse);
+        browser.await("#latency output", "400 µs – 900 µs");
+
+        pulse.withArray("/before").add(pulse.get("rates").deepCopy());
+        pulse.withObject("/rates")
+                .put("time", pulse.at("/rates/time").asLong() + 1000)
+                .putObject("read");
+        node.show(pulse);
+        browser.awaitNo("#latency output", "µs");
+    }
+
+    @Test
+    void stack_shows_its_settings_and_a_switch_says_which_it_drops() throws Exception {
+        ObjectNode pulse = CannedNode.pulse("quorum", THREE);
+        pulse.withObject("/group/stack/settings").put("storage", "durable");
+        open(pulse);
+        browser.await("#stack", "durable, with a log on disk");
+        browser.await("#stack", "storage = durable");
+
+        browser.click("#stack label", "aeron");
+        browser.click("#stack button", "Switch to quorum over aeron");
+        browser.await("dialog", "It keeps its settings: storage = durable.");
+        browser.click("dialog button", "Cancel");
+        browser.click("#stack label", "ring");
+        browser.click("#stack button", "Switch to ring");
+        browser.await("dialog .trouble", "are dropped");
+        browser.await("dialog .trouble", "storage = durable. The group will no longer be durable");
+        browser.screenshot("durable-switch");
+        assertEquals("cancel", browser.ask("return document.activeElement.id"));
     }
 
     @Test
@@ -234,9 +332,8 @@ class ConsolePageTest {
                     .put("linkFrom", false);
         }
         for (String state : List.of("BLOCKED", "JOINING", "LEFT")) {
-            pulse.withObject("/group")
-                    .put("state", state)
-                    .put("why", state.equals("LEFT") ? FAILURE : "waiting for " + missing);
+            pulse.withObject("/group").put("state", state);
+            node.showProblems(problem(Severity.NOT_READY, state.equals("LEFT") ? FAILURE : "waiting for " + missing));
             node.show(pulse);
             browser.await("h1", HEADLINES.get(state));
             browser.ask("scrollTo(0, 0)");

@@ -32,6 +32,27 @@ final class StartupServer implements Closeable {
     private static final String WHY =
             "the node is starting: its HTTP server opens when its groups have formed; 'consort status' shows the progress";
 
+    /**
+     * What a browser shows instead of the console. It reloads itself only when the HTTP server answers, because a
+     * reload while the port changes hands would end on the browser's error page.
+     */
+    private static final String PAGE = """
+            <!doctype html>
+            <html lang="en">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <meta name="color-scheme" content="light dark">
+            <title>Consort</title>
+            <h1>This node is starting</h1>
+            <p>The console opens here when the node's groups have formed. 'consort status' shows the progress.</p>
+            <script>
+            async function check() {
+              const answer = await fetch("/").catch(() => undefined);
+              answer && answer.status !== 503 ? location.reload() : setTimeout(check, 500);
+            }
+            check();
+            </script>
+            """;
+
     private final Path configuration;
     private final Thread thread = new Thread(this::serveAll, "consort-startup-server");
     private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
@@ -136,20 +157,24 @@ final class StartupServer implements Closeable {
 
     private static String answer(String request) {
         if (request.contains(" /health/live ")) {
-            return response("200 OK", "json", "{\"status\":\"live\",\"reasons\":[]}");
+            return response("200 OK", "application/json", "{\"status\":\"live\",\"reasons\":[]}");
         } else if (request.contains(" /health/")) {
             return response(
-                    "503 Service Unavailable", "json", "{\"status\":\"not ready\",\"reasons\":[\"" + WHY + "\"]}");
+                    "503 Service Unavailable",
+                    "application/json",
+                    "{\"status\":\"not ready\",\"reasons\":[\"" + WHY + "\"]}");
+        } else if (request.startsWith("GET / ") && request.contains("text/html")) {
+            return response("503 Service Unavailable", "text/html", PAGE);
         }
         return response(
                 "503 Service Unavailable",
-                "problem+json",
+                "application/problem+json",
                 "{\"type\":\"urn:consort:problem:starting\",\"title\":\"Starting\",\"status\":503,\"detail\":\"" + WHY
                         + "\"}");
     }
 
     private static String response(String status, String type, String body) {
-        return "HTTP/1.1 " + status + "\r\nContent-Type: application/" + type + "\r\nContent-Length: " + body.length()
+        return "HTTP/1.1 " + status + "\r\nContent-Type: " + type + "\r\nContent-Length: " + body.length()
                 + "\r\nCache-Control: no-store\r\nRetry-After: 1\r\nConnection: close\r\n\r\n" + body;
     }
 }

@@ -101,9 +101,10 @@ final class GroupHandlers {
         return List.of(
                 Route.get("/v1/groups", GroupHandlers::groups).load(Route.Load.LOCAL),
                 Route.get(
-                        "/v1/health",
-                        request -> ApiResponse.of(
-                                HealthFacts.of(request.node().health().recent()))),
+                                "/v1/health",
+                                request -> ApiResponse.of(
+                                        HealthFacts.of(request.node().health().recent())))
+                        .load(Route.Load.LOCAL),
                 Route.get("/v1/modules", request -> ApiResponse.of(AvailableModules.here()))
                         .load(Route.Load.LOCAL),
                 Route.get(

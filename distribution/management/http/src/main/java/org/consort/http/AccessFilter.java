@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import org.consort.commands.ApiResponse;
+import java.util.function.Function;
 import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
 import org.consort.internal.ClientConnection;
@@ -52,12 +52,20 @@ final class AccessFilter implements Preprocessor {
     private final TokenFile tokens;
     private final AuditLog audit;
     private final Consumer<ServletRequest> admitted;
+    private final Function<HttpServletRequest, Optional<Role>> roles;
 
     /**
      * Creates a filter that requires a token for all requests only if {@code credentials} is configured. Otherwise,
      * this node's own user needs a token only for some requests: see {@link Refusals#unauthenticated}.
+     *
+     * @param roles returns the role that a request needs, if it is for a route of the API
      */
-    AccessFilter(HttpSettings settings, TokenFile tokens, AuditLog audit, Consumer<ServletRequest> admitted) {
+    AccessFilter(
+            HttpSettings settings,
+            TokenFile tokens,
+            AuditLog audit,
+            Consumer<ServletRequest> admitted,
+            Function<HttpServletRequest, Optional<Role>> roles) {
         names.add(settings.host().contains(":") ? "[" + settings.host() + "]" : settings.host());
         settings.names().forEach(name -> given.add(name.toLowerCase(Locale.ROOT)));
         names.addAll(given);
@@ -65,6 +73,7 @@ final class AccessFilter implements Preprocessor {
         this.tokens = tokens;
         this.audit = audit;
         this.admitted = admitted;
+        this.roles = roles;
     }
 
     @Override
@@ -78,9 +87,8 @@ final class AccessFilter implements Preprocessor {
                 admitted.accept(asked);
             }
         } catch (Problem e) {
-            ApiResponse refusal = e.response();
-            audit.denied(asked, refusal.status());
-            BodyWriter.send(refusal, (HttpServletResponse) response);
+            audit.denied(asked, e.response().status());
+            ProblemPage.send(e, asked, (HttpServletResponse) response);
             return;
         }
         ((HttpServletResponse) response).setHeader("X-Frame-Options", "SAMEORIGIN");
@@ -124,7 +132,9 @@ final class AccessFilter implements Preprocessor {
         request.setAttribute(ServletContextHelper.REMOTE_USER, client.get().name());
         Role role = client.get().role();
         if (role == Role.READ && !READING.contains(request.getMethod())) {
-            throw Refusals.missingRole(Role.WRITE);
+            throw Refusals.missingRole(roles.apply(request)
+                    .filter(needed -> needed.includes(Role.WRITE))
+                    .orElse(Role.WRITE));
         }
         return new HttpServletRequestWrapper(request) {
             @Override

@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 import org.consort.Group;
@@ -56,7 +57,7 @@ final class ApiServlet extends HttpServlet {
     @Override
     protected void service(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (exchanges.isStopping()) {
-            BodyWriter.send(Refusals.stopping().response(), response);
+            ProblemPage.send(Refusals.stopping(), request, response);
             return;
         }
         exchanges.begin();
@@ -81,9 +82,8 @@ final class ApiServlet extends HttpServlet {
                 }
             }
         } catch (Problem e) {
-            ApiResponse refusal = e.response();
-            audit.responded(request, Role.READ, refusal.status());
-            BodyWriter.send(refusal, response);
+            audit.responded(request, Role.READ, e.response().status());
+            ProblemPage.send(e, request, response);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             BodyWriter.send(stopping(), response);
@@ -143,6 +143,17 @@ final class ApiServlet extends HttpServlet {
     void remove(Group group) {
         pulses.remove(group);
         streams.remove(group);
+    }
+
+    /** Returns the role that a request's route needs, or empty if there is no such route. */
+    Optional<Role> roleFor(HttpServletRequest request) {
+        try {
+            return Optional.of(routes().find(request.getMethod(), request.getRequestURI())
+                    .route()
+                    .role());
+        } catch (Problem noRoute) {
+            return Optional.empty();
+        }
     }
 
     Routes routes() {

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +25,7 @@ final class GroupPulse {
 
     private static final long EACH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int KEPT = 120;
+    private static final int BREAK_SECONDS = 5;
 
     /**
      * The sample of one second.
@@ -34,6 +36,7 @@ final class GroupPulse {
      */
     record Sample(long number, Map<String, Object> rates, Map<String, Object> facts) {}
 
+    private final String id = Long.toHexString(ThreadLocalRandom.current().nextLong());
     private final Group group;
     private final RecentMessages messages;
     private final ReadProbe probe;
@@ -55,6 +58,11 @@ final class GroupPulse {
 
     String name() {
         return group.name();
+    }
+
+    /** Returns a text that differs after each restart of the node, and whenever the group is opened again. */
+    String id() {
+        return id;
     }
 
     RecentMessages messages() {
@@ -82,11 +90,27 @@ final class GroupPulse {
         }
     }
 
-    /** Returns the rates of the last two minutes in which there were watchers, oldest first. */
-    List<Map<String, Object>> rates() {
+    /** Returns a sample that is less than a second old, without waiting for the next one. */
+    Sample latest() {
         lock.lock();
         try {
-            return samples.stream().map(Sample::rates).toList();
+            if (samples.isEmpty() || System.nanoTime() - takenNanos >= EACH_NANOS) {
+                take();
+            }
+            return samples.getLast();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the rates of the last two minutes in which there were watchers, before a sample, oldest first. */
+    List<Map<String, Object>> ratesBefore(Sample sample) {
+        lock.lock();
+        try {
+            return samples.stream()
+                    .filter(each -> each.number() < sample.number())
+                    .map(Sample::rates)
+                    .toList();
         } finally {
             lock.unlock();
         }
@@ -98,14 +122,15 @@ final class GroupPulse {
         takenNanos = now;
         Statistics statistics = group.statistics();
         Map<String, Object> rates = rates(statistics, seconds);
-        rates.putAll(Map.of(
-                "read",
-                probe.take(now),
-                "delivery",
-                statistics
-                        .histogram("delivery.latency.histogram")
-                        .map(latencies::take)
-                        .orElse(Map.of())));
+        Map<String, Object> read = probe.take(now);
+        Map<String, Object> delivery = statistics
+                .histogram("delivery.latency.histogram")
+                .map(latencies::take)
+                .orElse(Map.of());
+        // What was measured before a break in the sampling, or before the group stopped, is not its latency now.
+        boolean isCurrent = seconds < BREAK_SECONDS && group.state() == Group.State.ACTIVE;
+        rates.put("read", isCurrent ? read : Map.of());
+        rates.put("delivery", isCurrent ? delivery : Map.of());
         Map<String, Object> facts = new LinkedHashMap<>(GroupJson.group(group));
         Optional<View> view = GroupJson.viewOf(group);
         facts.put(
@@ -133,7 +158,7 @@ final class GroupPulse {
     private Map<String, Object> rates(Statistics statistics, double seconds) {
         long entriesNow = statistics.number("entries");
         long bytesNow = statistics.number("bytes");
-        boolean close = entries >= 0 && seconds < 5;
+        boolean close = entries >= 0 && seconds < BREAK_SECONDS;
         Map<String, Object> rates = new LinkedHashMap<>();
         rates.put("time", System.currentTimeMillis());
         rates.put("entries", close ? Math.round((entriesNow - entries) / seconds) : 0);

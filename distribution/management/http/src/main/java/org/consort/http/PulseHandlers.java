@@ -7,8 +7,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.consort.Group;
 import org.consort.commands.ApiRequest;
 import org.consort.commands.ApiResponse;
@@ -26,6 +29,9 @@ final class PulseHandlers {
 
     private static final Logger LOG = PlainTextLogger.of(PulseHandlers.class);
 
+    /** The ID of a {@link GroupPulse}, and of the last event that a client has received with it. */
+    private static final Pattern CURSOR = Pattern.compile("([0-9a-f]+)-([0-9]{1,18})");
+
     private final Semaphore room;
     private final Map<Group, GroupPulse> pulses = new ConcurrentHashMap<>();
 
@@ -40,6 +46,10 @@ final class PulseHandlers {
                         .query("limit")
                         .role(Role.WRITE),
                 Route.of("GET", "/v1/groups/{group}/pulse", this::pulse)
+                        .role(Role.READ)
+                        .load(Route.Load.LOCAL),
+                Route.of("GET", "/v1/groups/{group}/pulse/latest", this::latest)
+                        .query("after")
                         .role(Role.READ)
                         .load(Route.Load.LOCAL));
     }
@@ -73,6 +83,45 @@ final class PulseHandlers {
         return ApiResponse.of(Map.of("deliveries", of(request).messages().page((int) limit)));
     }
 
+    /**
+     * Returns one pulse at once. A browser has only six connections to a server for all its tabs, so a page must not
+     * keep one open for a stream.
+     */
+    private ApiResponse latest(ApiRequest request) {
+        GroupPulse pulse = of(request);
+        OptionalLong seen = request.query()
+                .text("after")
+                .map(cursor -> eventOf(cursor, pulse))
+                .orElse(OptionalLong.empty());
+        EventHistory.Later later = request.node().history(request.group()).after(seen.orElse(0));
+        Map<String, Object> content = content(pulse, pulse.latest(), later, seen.isEmpty());
+        content.put("cursor", pulse.id() + "-" + later.last());
+        return ApiResponse.of(content);
+    }
+
+    /** Returns the last event that the client has seen, or empty if that was in another history. */
+    private static OptionalLong eventOf(String cursor, GroupPulse pulse) {
+        Matcher parts = CURSOR.matcher(cursor);
+        if (!parts.matches()) {
+            throw Query.wrong("after", "is '" + cursor + "', but must be the 'cursor' of an earlier pulse");
+        }
+        return parts.group(1).equals(pulse.id())
+                ? OptionalLong.of(Long.parseLong(parts.group(2)))
+                : OptionalLong.empty();
+    }
+
+    private static Map<String, Object> content(
+            GroupPulse pulse, GroupPulse.Sample sample, EventHistory.Later later, boolean isFirst) {
+        Map<String, Object> content = new LinkedHashMap<>();
+        if (isFirst) {
+            content.put("before", pulse.ratesBefore(sample));
+        }
+        content.put("rates", sample.rates());
+        content.put("group", sample.facts());
+        content.put("events", later.events());
+        return content;
+    }
+
     private ApiResponse pulse(ApiRequest request) {
         GroupPulse pulse = of(request);
         EventHistory history = request.node().history(request.group());
@@ -84,7 +133,7 @@ final class PulseHandlers {
             throw new Problem(
                             Problem.UNAVAILABLE,
                             "busy",
-                            "too many event streams are open on this node: close another page, or raise 'streams.limit' in org.consort.http.cfg")
+                            "too many event streams are open on this node: close one, or raise 'streams.limit' in org.consort.http.cfg")
                     .later();
         }
         return ApiResponse.stream("text/event-stream;charset=utf-8", out -> {
@@ -103,21 +152,17 @@ final class PulseHandlers {
 
     private static void write(GroupPulse pulse, EventHistory history, OutputStream out)
             throws IOException, InterruptedException {
-
-        Map<String, Object> content = new LinkedHashMap<>(Map.of("before", pulse.rates()));
+        boolean isFirst = true;
         long lastSent = 0;
         Optional<GroupPulse.Sample> sample = pulse.next(0);
         while (sample.isPresent()) {
             EventHistory.Later later = history.after(lastSent);
-            content.put("rates", sample.get().rates());
-            content.put("group", sample.get().facts());
-            content.put("events", later.events());
             lastSent = later.last();
             out.write("data: ".getBytes(StandardCharsets.US_ASCII));
-            out.write(Json.write(content));
+            out.write(Json.write(content(pulse, sample.get(), later, isFirst)));
             out.write("\n\n".getBytes(StandardCharsets.US_ASCII));
             out.flush();
-            content.clear();
+            isFirst = false;
             sample = pulse.next(sample.get().number());
         }
     }

@@ -64,15 +64,12 @@ public final class Server {
         this.settings = HttpSettings.of(Map.copyOf(ConfigurationVersion.checkedSettings(bundles, configuration)));
         this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
-        this.filter = new AccessFilter(
-                settings,
-                TokenFile.read(
-                        InitialToken.in(InitialToken.place(settings, bundles)),
-                        "org.consort.http",
-                        PlainTextLogger.of(Server.class)::error),
-                audit,
-                connections::admitted);
+        TokenFile tokens = TokenFile.read(
+                InitialToken.in(InitialToken.place(settings, bundles)),
+                "org.consort.http",
+                PlainTextLogger.of(Server.class)::error);
         this.servlet = new ApiServlet(node, settings.bounds(), audit);
+        this.filter = new AccessFilter(settings, tokens, audit, connections::admitted, servlet::roleFor);
         this.bundles = bundles;
     }
 

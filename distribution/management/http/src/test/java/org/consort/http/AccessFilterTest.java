@@ -107,7 +107,12 @@ class AccessFilterTest {
         Path file = settings.credentials().isPresent()
                 ? settings.credentials().get()
                 : credentials("rw-------", "ann = " + TOKEN);
-        return new AccessFilter(settings, TokenFile.read(file, "org.consort.http", error -> {}), audit, request -> {});
+        return new AccessFilter(
+                settings,
+                TokenFile.read(file, "org.consort.http", error -> {}),
+                audit,
+                request -> {},
+                request -> Optional.empty());
     }
 
     private Path credentials(String permissions, String line) throws Exception {

@@ -80,6 +80,7 @@ class AccessMatrixTest {
             READ      GET ~/members
             READ      GET ~/statistics
             READ      GET ~/pulse
+            READ      GET ~/pulse/latest
             READ      GET ~/history
             READ      GET ~/voters
             OPERATE   POST ~/voters {"add":["nobody"]}

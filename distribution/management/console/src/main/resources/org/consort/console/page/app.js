@@ -1,30 +1,23 @@
-// The page of one group. Its state is in the URL after '#', so that a link to it can be shared.
+// The console: the health of this node, and the cards of the group that the URL selects.
 
-import { byId, h, setText, tabs } from "./dom.js";
-import { Feed, problem } from "./feed.js";
+import { go, note, selection } from "./address.js";
+import { byId, h, selectTab, setChildren, setText, tabs } from "./dom.js";
+import { Feed, Trouble } from "./feed.js";
 import { Figure } from "./figure.js";
+import { alarm, headline, severity, showHeadline, showProblems } from "./health.js";
 import { Inventory } from "./inventory.js";
 import { Table, consoleOf, linkTo } from "./members.js";
 import { Plot } from "./plot.js";
 import { History, Log } from "./record.js";
 import { Stack } from "./stack.js";
-import { alarm, count, headline, micros, story } from "./words.js";
+import { count, list, micros, story } from "./words.js";
 
 const SAMPLES = 125;
+const EVENTS = 500;
 const LINKS = 5;
-const GROUPS_MILLIS = 5000;
-const asked = () => new URLSearchParams(location.hash.slice(1));
+const REFRESH_MILLIS = 1000;
 
-function setParameter(name, value) {
-  const now = asked();
-  if (value) {
-    now.set(name, value);
-  } else {
-    now.delete(name);
-  }
-  history.replaceState(undefined, "", `#${now}`);
-}
-
+// The cards of one group.
 class Page {
   events = [];
   samples = [];
@@ -32,7 +25,7 @@ class Page {
   table = new Table(byId("table"));
   stack = new Stack(byId("stack"));
   history = new History(byId("history"));
-  log = new Log(byId("log"), (text) => setParameter("find", text));
+  log = new Log(byId("log"), (text) => note("find", text));
   throughput = new Plot(byId("throughput"), {
     title: "Throughput",
     about: "Entries that this member delivered, per second",
@@ -50,25 +43,21 @@ class Page {
   });
 
   constructor(group, extensions) {
-    this.log.group = group;
-    this.log.find.value = asked().get("find") ?? "";
-    this.feed = new Feed(group, (pulse) => this.show(pulse), (text) => this.trouble(text));
-    this.inventory = new Inventory(byId("inventory"), group, extensions.flatMap(({ lists }) => lists), asked(), setParameter);
-    this.tabs();
+    this.name = this.log.group = group;
+    this.inventory = new Inventory(byId("inventory"), group, extensions.flatMap(({ lists }) => lists));
+    tabs(byId("tabs"), (tab) => go("show", tab.id === "tab-log" ? "log" : ""));
+    this.follow();
     for (const { name } of extensions.filter(({ consoleScript }) => consoleScript)) {
       import(`./extension-${name}.js`).then((script) => script.default(document.querySelector("main"), group));
     }
   }
 
   show({ before, rates, group, events }) {
-    // After a gap, the stream starts again with the complete state.
-    this.samples = [...(before ?? this.samples), rates].slice(-SAMPLES);
-    this.events = before ? events : [...this.events, ...events];
+    // A first pulse has the complete state. After a restart of the node, the IDs of its events begin again.
+    this.samples = [...(before ?? this.samples).filter((sample) => sample.time < rates.time), rates].slice(-SAMPLES);
+    this.events = (before ? events : [...this.events, ...events]).slice(-EVENTS);
     this.group = { ...group, rate: rates.entries };
-    document.title = `${group.name}: ${headline(group)}`;
-    setText(byId("headline"), headline(group));
     setText(byId("story"), story(group, this.events, rates.time));
-    document.body.dataset.alarm = alarm(group);
     this.figure.show(this.group, events);
     this.stack.show(this.group, this.events);
     this.history.show(this.events);
@@ -78,34 +67,24 @@ class Page {
     setText(byId("foot"), `As seen by ${group.self}. View ${group.view?.number ?? 0} began at entry ${count(group.view?.index ?? 0)}; epoch ${group.epoch}.`);
   }
 
-  trouble(text) {
-    if (text !== this.told) {
-      this.told = text;
-      const others = (this.group?.members ?? []).filter((member) => !member.self && !member.suspected);
-      const links = others.map((member) => [member, consoleOf(member, this.group)]).filter(([, address]) => address).slice(0, LINKS);
-      byId("trouble").replaceChildren(text, links.length > 0 ? h("p", {}, "Other consoles: ", ...links.map((link) => linkTo(...link))) : "");
+  // Shows what the URL selects.
+  follow() {
+    const asked = selection();
+    this.inventory.select(asked.get("list"), asked.get("search") ?? "");
+    const isLog = asked.get("show") === "log";
+    this.log.search(asked.get("find") ?? "");
+    if (isLog && byId("log").hidden) {
+      this.log.load();
     }
-    byId("trouble").hidden = !text;
-    document.body.classList.toggle("stale", Boolean(text));
-    setText(byId("line"), text ? "not connected" : "connected");
-    if (text) {
-      document.title = `${this.feed.group}: not connected`;
-      // The next sample from the node replaces both the headline and the alarm.
-      setText(byId("headline"), "The state of the group is unknown");
-      document.body.dataset.alarm = "doubt";
-    }
+    selectTab(byId("tabs"), byId(isLog ? "tab-log" : "tab-history"));
+    byId("log").hidden = !isLog;
+    byId("history").hidden = isLog;
   }
 
-  tabs() {
-    tabs(byId("tabs"), byId(asked().get("show") === "log" ? "tab-log" : "tab-history"), (tab) => {
-      for (const each of byId("tabs").children) {
-        byId(each.getAttribute("aria-controls")).hidden = each !== tab;
-      }
-      setParameter("show", tab.id === "tab-log" ? "log" : "");
-      if (tab.id === "tab-log") {
-        this.log.load();
-      }
-    });
+  // Returns links to the consoles of the other members.
+  others() {
+    const others = (this.group?.members ?? []).filter((member) => !member.self && !member.suspected);
+    return others.map((member) => [member, consoleOf(member, this.group)]).filter(([, address]) => address).slice(0, LINKS).map((link) => linkTo(...link));
   }
 }
 
@@ -130,53 +109,91 @@ function theme() {
   apply();
 }
 
-// Loads the list of the node's "groups" or "extensions".
-async function load(what) {
-  let items = [];
-  const why = await problem(async () => {
-    const answer = await fetch(`/v1/${what}`);
-    items = answer.ok ? (await answer.clone().json())[what] : [];
-    return answer;
-  });
-  return { [what]: items, why };
-}
-
-// Shows links to the groups of this node. A link also shows the group's state if that state is abnormal.
-function choice(groups, chosen) {
-  const links = groups.map(({ name, state, why }) => {
-    const trouble = state === "ACTIVE" ? (why ? "warning" : "") : state.toLowerCase();
+// Shows links to the groups of this node, each with its state if that is abnormal, or else with its worst problem.
+function choice(groups, chosen, { problems }) {
+  setChildren(byId("groups"), groups.map(({ name, state }) => {
+    const worst = problems.find((problem) => problem.subject === name && problem.severity !== "NOTICE");
+    const trouble = state !== "ACTIVE" ? state.toLowerCase() : worst && severity(worst);
     return h("a", { href: `#group=${encodeURIComponent(name)}`, "aria-current": name === chosen ? "page" : undefined }, name, trouble ? h("small", {}, ` ${trouble}`) : "");
-  });
-  const text = (elements) => elements.map((each) => each.textContent).join();
-  // Replaces the links only if they have changed, because a link that is replaced loses the focus.
-  if (text(links) !== text([...byId("groups").children])) {
-    byId("groups").replaceChildren(...links);
-  }
+  }));
 }
 
-async function begin() {
-  theme();
-  const answers = await Promise.all([load("groups"), load("extensions")]);
-  const [{ groups }, { extensions }] = answers;
-  const why = answers.find((answer) => answer.why)?.why;
-  if (why || groups.length === 0) {
-    byId("trouble").hidden = false;
-    setText(byId("trouble"), why || "This node is not in any group. ‘consort status’ shows why. Groups are configured in etc/org.consort.group-NAME.cfg.");
-    setTimeout(begin, 2000);
-    return;
+class Console {
+  #feed = new Feed();
+  #page;
+  #firstGroup;
+
+  get #chosen() {
+    return selection().get("group") || this.#firstGroup;
   }
-  byId("trouble").hidden = true;
-  const names = groups.map((group) => group.name);
-  const chosen = names.includes(asked().get("group")) ? asked().get("group") : names[0];
-  choice(groups, chosen);
-  setInterval(async () => {
-    const now = await load("groups");
-    if (now.groups.length > 0) {
-      choice(now.groups, chosen);
+
+  // Follows a change of the URL. The cards and the scripts of extensions belong to one group.
+  follow() {
+    if (this.#page && this.#page.name !== this.#chosen) {
+      location.reload();
+    } else {
+      this.#page?.follow();
     }
-  }, GROUPS_MILLIS);
-  new Page(chosen, extensions);
-  addEventListener("hashchange", () => (asked().get("group") ?? chosen) !== chosen && location.reload());
+  }
+
+  async run() {
+    let needsLogin = false;
+    try {
+      await this.#refresh();
+      this.#connection("");
+    } catch (failure) {
+      needsLogin = failure.needsLogin;
+      if (!(failure instanceof Trouble)) {
+        reportError(failure);
+      }
+      this.#connection(failure.message);
+      showHeadline(this.#chosen, "The state of the group is unknown", "doubt");
+    }
+    // Each further request would prompt for a login again.
+    if (!needsLogin) {
+      setTimeout(() => this.run(), REFRESH_MILLIS);
+    }
+  }
+
+  async #refresh() {
+    const [health, { groups }] = await Promise.all([this.#feed.get("health"), this.#feed.get("groups")]);
+    const names = groups.map((group) => group.name);
+    this.#firstGroup ??= names[0];
+    const name = this.#chosen;
+    if (names.includes(name)) {
+      this.#page ??= new Page(name, (await this.#feed.get("extensions")).extensions);
+      if (this.#page.name !== this.#chosen) {
+        return this.follow();
+      }
+      const pulse = await this.#feed.pulse(name);
+      document.body.classList.remove("empty");
+      this.#page.show(pulse);
+      showHeadline(name, headline(health, pulse.group), alarm(health));
+    } else {
+      document.body.classList.add("empty");
+      showHeadline(name, name ? `This node has no group ‘${name}’` : headline(health), alarm(health) || "doubt");
+      setText(byId("story"), names.length > 0 ? `It is in ${list(names)}.` : "It is not in any group.");
+    }
+    showProblems(health.problems);
+    choice(groups, name, health);
+  }
+
+  // Shows why the page is out of date, or that it is connected if the text is empty.
+  #connection(trouble) {
+    const links = this.#page?.others() ?? [];
+    setChildren(byId("trouble"), trouble ? [h("div", {}, trouble), ...(links.length > 0 ? [h("p", {}, "Other consoles: ", links)] : [])] : []);
+    byId("trouble").hidden = !trouble;
+    document.body.classList.toggle("stale", Boolean(trouble));
+    setText(byId("line"), trouble ? "not connected" : "connected");
+  }
 }
 
-begin();
+theme();
+// Following this link would replace the selection in the URL.
+document.querySelector(".skip").onclick = (click) => {
+  click.preventDefault();
+  byId("members").focus();
+};
+const shown = new Console();
+addEventListener("hashchange", () => shown.follow());
+shown.run();

@@ -29,16 +29,24 @@ export function setText(element, text) {
   }
 }
 
-// Lets clicks and arrow keys select a tab of a list. onOpen receives the first tab, and each later one.
-export function tabs(list, first, onOpen) {
+// Replaces the children only if they have changed, because that clears the focus and the user's text selection.
+export function setChildren(element, children) {
+  if (children.length !== element.children.length || children.some((child, i) => !child.isEqualNode(element.children[i]))) {
+    element.replaceChildren(...children);
+  }
+}
+
+// Marks a tab of a list as selected. If it is undefined, none is selected.
+export function selectTab(list, tab) {
+  for (const each of list.children) {
+    each.setAttribute("aria-selected", each === tab);
+    each.tabIndex = each === (tab ?? list.firstElementChild) ? 0 : -1;
+  }
+}
+
+// Calls open with the tab of a list that the user has chosen, by a click or an arrow key.
+export function tabs(list, open) {
   const all = [...list.children];
-  const open = (tab) => {
-    for (const each of all) {
-      each.setAttribute("aria-selected", each === tab);
-      each.tabIndex = each === tab ? 0 : -1;
-    }
-    onOpen(tab);
-  };
   list.onclick = (click) => all.includes(click.target) && open(click.target);
   list.onkeydown = (key) => {
     const step = { ArrowLeft: -1, ArrowRight: 1 }[key.key];
@@ -48,5 +56,4 @@ export function tabs(list, first, onOpen) {
       other.focus();
     }
   };
-  open(first);
 }

@@ -1,52 +1,49 @@
-// Reads the event stream of a group, which reports the group's state and load once a second, however busy the group is.
+// Asks the node for its health and for the state of a group. It uses no stream, because a browser has only six
+// connections to a server, which all tabs share.
 
-import { clock } from "./words.js";
+import { clock, sentence } from "./words.js";
 
-const TIMEOUT_MILLIS = 4000;
-const RETRY_MILLIS = 2000;
+const TIMEOUT_MILLIS = 5000;
+const ADVICE = "If its process has exited, restart it or open the console of another member.";
+
+// A request that has failed. The message says why, and what to do.
+export class Trouble extends Error {
+  constructor(message, needsLogin) {
+    super(message);
+    this.needsLogin = needsLogin;
+  }
+}
 
 export class Feed {
-  #source;
   #heard = Date.now();
+  #cursor;
 
-  // onPulse receives a sample each second. onProblem receives a problem with its remedy, or "" when it is resolved.
-  constructor(group, onPulse, onProblem) {
-    this.group = group;
-    this.onPulse = onPulse;
-    this.onProblem = onProblem;
-    this.#open();
-    setInterval(() => this.#look(), 1000);
-  }
-
-  #open() {
-    this.#source = new EventSource(`/v1/groups/${encodeURIComponent(this.group)}/pulse`);
-    this.#source.onmessage = (message) => {
-      this.#heard = Date.now();
-      this.onProblem("");
-      this.onPulse(JSON.parse(message.data));
-    };
-    this.#source.onerror = () => this.#lost();
-  }
-
-  async #lost() {
-    if (this.#source.readyState !== EventSource.CLOSED) {
-      return;
-    }
-    // The browser stops reconnecting if the response is not a stream. In that case, an ordinary request gets the
-    // reason.
-    const why = await problem(() => fetch(`/v1/groups/${encodeURIComponent(this.group)}`));
-    this.#heard = Date.now();
-    this.onProblem(why || "The connection to this node was closed. Reconnecting.");
-    setTimeout(() => this.#open(), RETRY_MILLIS);
-  }
-
-  #look() {
-    if (Date.now() - this.#heard > TIMEOUT_MILLIS) {
+  // Returns the response to a request for /v1/PATH, or throws a Trouble.
+  async get(path) {
+    let answer;
+    let body;
+    try {
+      answer = await fetch(`/v1/${path}`, { signal: AbortSignal.timeout(TIMEOUT_MILLIS) });
+      body = await answer.json();
+    } catch {
       // The text stays the same, because screen readers announce each change.
-      this.onProblem(
-        `This node has not responded since ${clock(this.#heard)}, so this page is out of date. If its process has exited, restart it or open the console of another member.`,
-      );
+      throw new Trouble(`This node has not responded since ${clock(this.#heard)}, so this page is out of date. ${ADVICE}`);
     }
+    this.#heard = Date.now();
+    if (answer.status === 401) {
+      throw new Trouble("The node no longer accepts your login. Reload the page, and log in with a valid token.", true);
+    }
+    if (!answer.ok) {
+      throw new Trouble(sentence(body.detail ?? answer.statusText));
+    }
+    return body;
+  }
+
+  // Returns the state and load of a group, and the events since the last call.
+  async pulse(group) {
+    const pulse = await this.get(`groups/${encodeURIComponent(group)}/pulse/latest${this.#cursor ? `?after=${this.#cursor}` : ""}`);
+    this.#cursor = pulse.cursor;
+    return pulse;
   }
 }
 
@@ -56,6 +53,6 @@ export async function problem(ask) {
     const answer = await ask();
     return answer.ok ? "" : ((await answer.json()).detail ?? answer.statusText);
   } catch {
-    return "This node is not responding. If its process has exited, restart it or open the console of another member.";
+    return `This node is not responding. ${ADVICE}`;
   }
 }

@@ -175,7 +175,7 @@ class Node {
   leave({ why }, name, row) {
     this.#place("gone", `translate(${22 + row * 50}px, 32px) scale(0.8)`, NODE);
     this.#inside(name);
-    this.#label({ died: "died", silent: "silent", ejected: "ejected" }[why] ?? "left", "", { side: 0, up: false });
+    this.#label(["died", "silent", "excluded", "ejected"].includes(why) ? why : "left", "", { side: 0, up: false });
     setText(this.title, `${this.fullName} left${why === "left" ? " gracefully" : `: ${reason(why)}`}`);
   }
 }

@@ -1,7 +1,8 @@
 // Lists the data that applications keep in the group. The node searches and pages the lists, so only one page is loaded
 // at a time.
 
-import { h, setText, tabs } from "./dom.js";
+import { go, note } from "./address.js";
+import { h, selectTab, setText, tabs } from "./dom.js";
 import { problem } from "./feed.js";
 import { bytes, count, list, sentence } from "./words.js";
 
@@ -16,6 +17,7 @@ const LISTS = {
   locks: { title: "Locks", columns: { holders: "Held by", waiters: "Waiting" }, empty: "No lock is held." },
   maps: { title: "Maps", columns: { size: "Entries", bytes: "Size" }, empty: "There are no maps." },
   queues: { title: "Queues", columns: { size: "Items" }, empty: "No queue has items." },
+  tables: { title: "Tables", columns: { size: "Rows", bytes: "Size" }, empty: "There are no tables." },
   services: { title: "Services", columns: { replication: "Replication", replicas: "Replicas", inactive: "Inactive", calls: "Calls" }, empty: "There are no replicated services." },
   regions: { title: "Regions", columns: { bytes: "Size", allocatedBytes: "Allocated here" }, empty: "There are no regions of shared memory." },
   agreements: { title: "Agreements", columns: { kind: "Kind", state: "State", value: "Value" }, empty: "No agreement is open." },
@@ -49,7 +51,8 @@ function cell(item, field, numbers) {
 function rows(item, fields, numbers) {
   const name = h("th", { scope: "row" }, h("bdi", {}, item.name), item.table && item.table !== "objects.locks" ? h("small", {}, `in ${item.table}`) : "");
   const row = h("tr", {}, name, fields.map((field) => cell(item, field, numbers)));
-  return item.detail ? [row, h("tr", {}, h("td", { class: "detail", colspan: fields.length + 1 }, item.detail))] : [row];
+  const detail = item.blockedBy ? ["Blocked: ", ...item.blockedBy.flatMap((text, i) => [i > 0 ? "; " : "", h("bdi", {}, text)])] : item.detail;
+  return detail ? [row, h("tr", {}, h("td", { class: "detail", colspan: fields.length + 1 }, detail))] : [row];
 }
 
 export class Inventory {
@@ -58,31 +61,37 @@ export class Inventory {
   #timer;
   #request = new AbortController();
 
-  // The selected list and the search text are read from the URL's parameters. Changes to them are passed to
-  // setParameter.
-  constructor(place, group, extensionLists, parameters, setParameter) {
-    this.lists = { ...LISTS, ...Object.fromEntries(extensionLists.map(extensionList)) };
+  constructor(place, group, extensionLists) {
+    this.lists = new Map([...Object.entries(LISTS), ...extensionLists.map(extensionList)]);
     this.group = group;
-    this.search = h("input", { type: "search", placeholder: "Search by name", "aria-label": "Search this list", maxlength: 256, value: parameters.get("search") ?? "" });
+    this.search = h("input", { type: "search", placeholder: "Search", "aria-label": "Search this list", maxlength: 256 });
     this.search.oninput = () => {
-      setParameter("search", this.search.value);
+      note("search", this.search.value);
       this.#schedule(0, TYPING_MILLIS);
     };
     this.status = h("span", { class: "hint", role: "status" });
     this.previous = h("button", { type: "button", onclick: () => this.#schedule(this.#offset - PAGE_ROWS) }, "Previous");
     this.next = h("button", { type: "button", onclick: () => this.#schedule(this.#offset + PAGE_ROWS) }, "Next");
     this.table = h("table");
-    const panel = h("div", { role: "tabpanel", id: "inventory-list" }, h("p", { class: "tools" }, this.search, this.status, h("span", { class: "pages" }, this.previous, this.next)), this.table);
-    const buttons = Object.entries(this.lists).map(([value, { title }]) => h("button", { role: "tab", value, "aria-controls": panel.id }, title));
-    place.append(h("div", { role: "tablist", "aria-label": "Lists" }, buttons), panel);
-    tabs(place.firstChild, buttons.find((tab) => tab.value === parameters.get("list")) ?? buttons[0], (tab) => {
-      this.#list = tab.value;
-      panel.setAttribute("aria-label", tab.textContent);
-      setParameter("list", tab === buttons[0] ? "" : tab.value);
-      this.#draw({}, "Loading…");
-      this.#schedule(0);
-    });
+    this.panel = h("div", { role: "tabpanel", id: "inventory-list" }, h("p", { class: "tools" }, this.search, this.status, h("span", { class: "pages" }, this.previous, this.next)), this.table);
+    this.tabs = h("div", { role: "tablist", "aria-label": "Lists" }, [...this.lists].map(([value, { title }]) => h("button", { role: "tab", value, "aria-controls": this.panel.id }, title)));
+    place.append(this.tabs, this.panel);
+    tabs(this.tabs, (tab) => go("list", tab === this.tabs.firstChild ? "" : tab.value));
     document.addEventListener("visibilitychange", () => this.#schedule(this.#offset));
+  }
+
+  // Shows the first page of a list; by default, of the first list.
+  select(name, search) {
+    const list = name || this.tabs.firstChild.value;
+    if (list !== this.#list || search !== this.search.value) {
+      const tab = [...this.tabs.children].find((each) => each.value === list);
+      this.#list = list;
+      this.search.value = search;
+      selectTab(this.tabs, tab);
+      this.panel.setAttribute("aria-label", tab?.textContent ?? list);
+      this.#draw({}, tab ? "Loading…" : `There is no list ‘${list}’.`);
+      this.#schedule(0);
+    }
   }
 
   // Schedules the request for a page. It cancels any earlier request, whose late response would show the wrong page.
@@ -91,7 +100,7 @@ export class Inventory {
     this.#request.abort();
     this.#request = new AbortController();
     clearTimeout(this.#timer);
-    if (!document.hidden) {
+    if (!document.hidden && this.lists.has(this.#list)) {
       this.#timer = setTimeout(() => this.#load(this.#request.signal), delayMillis);
     }
   }
@@ -119,7 +128,7 @@ export class Inventory {
   }
 
   #draw({ items = [], total = 0 }, message) {
-    const { columns, empty, numbers = NUMBERS } = this.lists[this.#list];
+    const { columns, empty, numbers = NUMBERS } = this.lists.get(this.#list) ?? { columns: {} };
     const head = Object.entries({ name: "Name", ...columns }).map(([field, title]) => h("th", { scope: "col", class: field in numbers ? "number" : undefined }, title));
     const table = h("table", { hidden: total === 0, class: head.length > 3 ? "wide" : undefined }, h("thead", {}, h("tr", {}, head)), h("tbody", {}, items.flatMap((item) => rows(item, Object.keys(columns), numbers))));
     // Replaces the table only if it has changed, because replacing it clears the user's text selection.
@@ -128,7 +137,7 @@ export class Inventory {
       this.table = table;
     }
     const end = this.#offset + items.length;
-    setText(this.status, message || (total > 0 ? `${count(this.#offset + 1)}–${count(end)} of ${count(total)}` : this.search.value.trim() ? "No name matches." : empty));
+    setText(this.status, message || (total > 0 ? `${count(this.#offset + 1)}–${count(end)} of ${count(total)}` : this.search.value.trim() ? "Nothing matches." : empty));
     this.next.parentElement.hidden = total <= PAGE_ROWS;
     this.previous.disabled = this.#offset === 0;
     this.next.disabled = end >= total;

@@ -4,11 +4,13 @@ import { h, s, setText } from "./dom.js";
 
 const HEIGHT = 96;
 const SPAN_MILLIS = 120_000;
+const GAP_MILLIS = 4000;
 
 export class Plot {
   #points = [];
   #marks = [];
   #at;
+  #now;
 
   // read returns the value of a sample, and upper returns the top of a band above that value. write formats these
   // numbers, and note returns a text about the last sample. If floor is set, the scale is logarithmic above it.
@@ -38,6 +40,7 @@ export class Plot {
 
   show(samples, events) {
     this.#points = samples.map((sample) => ({ time: sample.time, value: this.read(sample), most: this.upper?.(sample) })).filter((point) => point.value !== undefined);
+    this.#now = samples.at(-1).time;
     this.#marks = events.filter((event) => event.type === "stack" || event.type === "view");
     setText(this.more, this.note(samples.at(-1)));
     this.#draw();
@@ -50,7 +53,7 @@ export class Plot {
 
   #draw() {
     const width = this.svg.clientWidth || 300;
-    const now = this.#points.at(-1)?.time ?? Date.now();
+    const now = this.#now ?? Date.now();
     const most = ceiling(Math.max(...this.#points.map((point) => point.most ?? point.value), 2 * (this.floor ?? 0.5)));
     const x = (time) => width * (1 - (now - time) / SPAN_MILLIS);
     const part = (value) => (this.floor ? Math.log(Math.max(1, value / this.floor)) / Math.log(most / this.floor) : value / most);
@@ -70,8 +73,10 @@ export class Plot {
 
   #read(shown, now, x) {
     const wanted = this.#at === undefined ? now : now - SPAN_MILLIS * (1 - this.#at);
-    const nearest = shown.reduce((best, point) => (best && Math.abs(best.time - wanted) < Math.abs(point.time - wanted) ? best : point), undefined);
-    this.cursor.toggleAttribute("hidden", this.#at === undefined);
+    // The current value comes only from the last sample, and the cursor shows no value in a gap.
+    const near = shown.filter((point) => (this.#at === undefined ? point.time === now : Math.abs(point.time - wanted) < GAP_MILLIS / 2));
+    const nearest = near.reduce((best, point) => (best && Math.abs(best.time - wanted) < Math.abs(point.time - wanted) ? best : point), undefined);
+    this.cursor.toggleAttribute("hidden", this.#at === undefined || !nearest);
     if (nearest) {
       this.cursor.setAttribute("x1", x(nearest.time));
       this.cursor.setAttribute("x2", x(nearest.time));
@@ -86,7 +91,7 @@ function contiguousRuns(points) {
   const runs = [];
   for (const point of points) {
     const run = runs.at(-1);
-    if (run && point.time - run.at(-1).time < 4000) {
+    if (run && point.time - run.at(-1).time < GAP_MILLIS) {
       run.push(point);
     } else {
       runs.push([point]);

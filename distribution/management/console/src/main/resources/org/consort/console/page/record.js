@@ -1,7 +1,7 @@
 // The history of the group, and the messages delivered last.
 
 import { h, setText } from "./dom.js";
-import { bytes, clock, event as words, list, since } from "./words.js";
+import { bytes, clock, event as words, list, settings } from "./words.js";
 
 const kind = (event) => {
   if (event.type === "view") {
@@ -11,22 +11,30 @@ const kind = (event) => {
 };
 
 export class History {
-  #shown = 0;
+  #rows = new WeakMap();
 
   constructor(place) {
     this.list = h("ol", { class: "history" });
     place.append(this.list);
   }
 
+  // Shows these events, newest first. Rows that are there already stay, so the user's text selection is kept.
   show(events) {
-    for (const event of events.filter((each) => each.id > this.#shown)) {
-      const [name, sign] = kind(event);
-      const ago = h("time", { datetime: new Date(event.time).toISOString(), title: since(event.time) }, clock(event.time));
-      const place = event.type === "view" ? `view ${event.number}: ${list(event.members)}` : event.type === "stack" ? `epoch ${event.epoch}` : "";
-      this.list.prepend(h("li", { class: name }, ago, h("span", { class: "sign", "aria-hidden": "true" }, sign), h("span", {}, `${words(event)}.`, h("small", {}, place))));
-      this.#shown = event.id;
+    for (const event of events.filter((each) => !this.#rows.has(each))) {
+      this.#rows.set(event, row(event));
+      this.list.prepend(this.#rows.get(event));
+    }
+    while (this.list.children.length > events.length) {
+      this.list.lastElementChild.remove();
     }
   }
+}
+
+function row(event) {
+  const [name, sign] = kind(event);
+  const ago = h("time", { datetime: new Date(event.time).toISOString(), title: new Date(event.time).toString() }, clock(event.time));
+  const note = event.type === "view" ? `view ${event.number}: ${list(event.members)}` : event.type === "stack" ? `epoch ${event.epoch}: ${settings(event.stack) || "default settings"}` : "";
+  return h("li", { class: name }, ago, h("span", { class: "sign", "aria-hidden": "true" }, sign), h("span", {}, `${words(event)}.`, h("small", {}, note)));
 }
 
 export class Log {
@@ -39,6 +47,13 @@ export class Log {
     this.status = h("span", { class: "hint", role: "status" });
     this.rows = h("tbody");
     place.append(h("p", { class: "tools" }, this.find, this.button, this.status), h("div", { class: "scroll" }, h("table", { class: "log" }, h("thead", {}, h("tr", {}, ["Position", "Sender", "Size", "Message"].map((title) => h("th", { scope: "col" }, title)))), this.rows)));
+  }
+
+  search(text) {
+    if (text !== this.find.value) {
+      this.find.value = text;
+      this.#draw();
+    }
   }
 
   // Loads a page of the last messages. This happens only when the user asks for it; they are never streamed.

@@ -2,13 +2,27 @@
 
 import { byId, h, setText } from "./dom.js";
 import { problem } from "./feed.js";
-import { count, micros, plural, sentence, since, stack as words } from "./words.js";
+import { count, isDurable, micros, plural, sentence, settings, since, stack as words } from "./words.js";
 
 const LAYERS = [
   ["protocol", "Protocol", "orders messages"],
   ["transport", "Transport", "sends frames"],
 ];
 const PAUSES_MILLIS = 15_000;
+
+const fixed = (title, about, text) => h("p", { class: "layer" }, h("span", { class: "title" }, title, h("small", {}, about)), h("span", { class: "fixed" }, text));
+
+// Says what happens to the settings of the protocol. Another protocol has other settings, so it starts with its defaults.
+function consequences(now, wanted) {
+  if (!settings(now)) {
+    return "";
+  }
+  if (wanted.protocol === now.protocol) {
+    return h("p", {}, `It keeps its settings: ${settings(now)}.`);
+  }
+  const storage = isDurable(now) ? " The group will no longer be durable: its log on disk is deleted, and its state is then only in memory." : "";
+  return h("p", { class: "trouble" }, `These settings of ${now.protocol} are dropped, and do not return if you switch back: ${settings(now)}.${storage}`);
+}
 
 export class Stack {
   #group;
@@ -19,11 +33,10 @@ export class Stack {
 
   constructor(form) {
     this.form = form;
-    this.models = h("p", { class: "layer models" });
     this.layers = h("div");
     this.button = h("button", { class: "primary", disabled: true }, "Switch…");
     this.hint = h("span", { class: "hint" });
-    form.append(this.models, this.layers, h("p", { class: "act" }, this.button, this.hint));
+    form.append(this.layers, h("p", { class: "act" }, this.button, this.hint));
     form.addEventListener("change", () => this.#choose());
     form.addEventListener("submit", (submit) => {
       submit.preventDefault();
@@ -47,8 +60,12 @@ export class Stack {
     const now = JSON.stringify([group.name, group.stack, this.#modules]);
     if (now !== this.#drawn) {
       this.#drawn = now;
-      this.models.replaceChildren(h("span", { class: "title" }, "Models", h("small", {}, "provide the APIs")), h("span", { class: "fixed" }, (group.models ?? []).join(", ") || "none"));
-      this.layers.replaceChildren(...LAYERS.map((layer) => this.#layer(...layer)));
+      this.layers.replaceChildren(
+        fixed("Models", "provide the APIs", (group.models ?? []).join(", ") || "none"),
+        ...LAYERS.map((layer) => this.#layer(...layer)),
+        fixed("Storage", "keeps the state", isDurable(group.stack) ? "durable, with a log on disk" : "in memory"),
+        fixed("Settings", "of the protocol", settings(group.stack) || "defaults"),
+      );
     }
     this.#choose();
     this.#pauses();
@@ -89,12 +106,12 @@ export class Stack {
     const members = this.#group.members.length;
     const title = `Switch ${this.#group.name} to ${words(wanted)}?`;
     const how = `It runs on ${words(now)}, and will run on ${words(wanted)}. ${members === 1 ? "Its member" : `Each of its ${members} members`} first checks that it can run the new stack; if any check fails, nothing changes. Then all members switch at the same position in the log. Deliveries pause, usually for a few milliseconds, and no message is lost.`;
-    this.#fill(title, [h("p", {}, how)], [
+    this.#fill(title, [h("p", {}, how), consequences(now, wanted)], [
       h("button", { type: "button", id: "cancel", onclick: () => this.dialog.close() }, "Cancel"),
       h("button", { type: "button", class: "primary", id: "confirm", onclick: () => this.#switch(wanted) }, "Switch"),
     ]);
     this.dialog.showModal();
-    byId("confirm").focus();
+    byId(isDurable(now) && !isDurable(wanted) ? "cancel" : "confirm").focus();
   }
 
   #fill(title, content, buttons) {

@@ -67,30 +67,18 @@ const REASONS = {
   died: "its process died",
   silent: "it stopped responding",
   ejected: "its state could not be trusted",
+  excluded: "the group excluded it",
+  rejoined: "it could not continue, and had to rejoin",
+  unknown: "this node does not know why",
 };
 
 export const reason = (why) => REASONS[why] ?? why;
 
 export const stack = (of) => `${of.protocol} over ${of.transport}`;
 
-// Returns the page's headline: whether the group is healthy, and how many more failures it tolerates.
-export function headline(group) {
-  if (group.state === "JOINING") {
-    return `${group.self} is looking for its group`;
-  }
-  if (group.state === "LEFT") {
-    return `${group.self} has left the group`;
-  }
-  if (group.state === "BLOCKED") {
-    return `The group is blocked at ${group.self}`;
-  }
-  // A member that does not respond is still in the view, but already counts as one of the tolerated failures.
-  const spare = group.failureTolerance - group.members.filter(isAway).length;
-  if (spare <= 0) {
-    return `${alarm(group) ? "Degraded, and" : "Healthy, but"} can't tolerate a failure`;
-  }
-  return alarm(group) ? `Degraded, but can tolerate ${plural(spare, "more failure")}` : `Healthy, and can tolerate ${plural(spare, "failure")}`;
-}
+export const isDurable = ({ settings }) => settings.storage?.trim().toLowerCase() === "durable";
+
+export const settings = (of) => Object.entries(of.settings).map(([name, value]) => `${name} = ${value}`).join(", ");
 
 // Describes the group's members and its stack.
 function shape(group) {
@@ -110,31 +98,16 @@ function arrangement({ members, stack: { protocol } }) {
 
 const isLinked = (member) => member.linkTo && member.linkFrom;
 
-const isAway = (member) => member.suspected || !isLinked(member);
+export const isAway = (member) => member.suspected || !isLinked(member);
 
 // A member's role, in one word.
 export const condition = (member) => (member.suspected ? "suspected" : member.role);
 
-// "bad" if the group cannot make progress at this node, "doubt" if something needs attention, and "" if all is well.
-export function alarm(group) {
-  if (group.state === "BLOCKED" || group.state === "LEFT") {
-    return "bad";
-  }
-  return group.state !== "ACTIVE" || !group.healthy || group.why || group.rescueFiles?.length > 0 || group.members.some(isAway) ? "doubt" : "";
-}
+// Returns the text below the headline. The list of problems explains a group that is not active.
+export const story = (group, events, now) => (group.state === "ACTIVE" ? `${shape(group)}. ${news(group, events, now)}` : "");
 
-// Returns the text below the headline.
-export const story = (group, events, now) => (group.state === "ACTIVE" ? `${shape(group)}. ` : "") + news(group, events, now);
-
-// Returns why the group is blocked or needs attention. Otherwise it describes the last important event, or says that
-// there is none.
+// Names the members that do not respond. Otherwise it describes the last important event, or says that there is none.
 function news(group, events, now) {
-  if (group.why || group.state !== "ACTIVE") {
-    return group.why && sentence(group.why);
-  }
-  if (group.rescueFiles?.length > 0) {
-    return `${group.self} has saved state that the group may lack, in ${list(group.rescueFiles)}.`;
-  }
   const suspects = group.members.filter((member) => member.suspected).map((member) => member.name);
   if (suspects.length > 0) {
     return `${list(suspects)} ${suspects.length === 1 ? "is" : "are"} suspected: no response for too long. The group excludes members that stay silent.`;
