@@ -7,12 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.osgi.framework.ServiceRegistration;
 
 /** Tests the behaviour that {@code docs/guide/conditions.md} describes. */
 @Tag("full")
@@ -44,6 +47,38 @@ class ConditionsTest extends ContainerFixture {
         a.bundle("consort-node").stop();
         expect("a stop", "b start");
         assertEquals(List.of(), List.copyOf(events));
+    }
+
+    @Test
+    void singleton_runs_at_a_node_that_has_its_services_and_where_it_starts() throws Exception {
+        homes = TestHome.make(folder, "a", "b");
+        Path jar = Jars.conditional(
+                folder,
+                "billing",
+                "1.5",
+                "consort/test/leader/billing",
+                "<reference name='source' interface='java.util.concurrent.Callable'/>");
+        EmbeddedContainer a = start(homes.get(0));
+        a.add(jar);
+        EmbeddedContainer b = start(homes.get(1));
+        b.awaitMembers(2);
+        a.awaitOutput("consort:status", "billing: waits for java.util.concurrent.Callable");
+
+        Consumer<String> failing = event -> {
+            throw new IllegalStateException("out of paper");
+        };
+        ServiceRegistration<?> fault = b.register(List.of(Consumer.class), failing, Map.of("service.ranking", 2));
+        Callable<String> source = () -> "";
+        b.register(List.of(Callable.class), source, Map.of());
+        b.add(jar);
+        b.awaitOutput("consort:status", "billing: out of paper");
+        ServiceRegistration<?> atA = a.register(List.of(Callable.class), source, Map.of());
+        expect("a start");
+
+        fault.unregister();
+        atA.unregister();
+        expect("a stop", "b start");
+        Await.until("no problem", () -> b.problems().equals("[]"), b::log);
     }
 
     @Test

@@ -79,6 +79,12 @@ final class Jars {
 
     /** Builds a bundle that imports no Consort packages and whose component requires an OSGi condition. */
     static Path conditional(Path folder, String name, String version, String conditionId) throws IOException {
+        return conditional(folder, name, version, conditionId, "");
+    }
+
+    /** @param elements more XML for the component's description */
+    static Path conditional(Path folder, String name, String version, String conditionId, String elements)
+            throws IOException {
         Map<String, String> headers = Map.of(
                 "Bundle-SymbolicName",
                 name,
@@ -88,11 +94,13 @@ final class Jars {
                 "component.xml");
         Path jar = bundle(folder.resolve(name + ".jar"), headers, LOAD, "Conditional");
         try (FileSystem content = FileSystems.newFileSystem(jar)) {
-            Files.writeString(content.getPath("component.xml"), """
+            Files.writeString(
+                    content.getPath("component.xml"), """
                     <scr:component xmlns:scr="http://www.osgi.org/xmlns/scr/v%s.0" name="%s" immediate="true">
                       <implementation class="%s.Conditional"/>
                       <property name="osgi.ds.satisfying.condition.target" value="(osgi.condition.id=%s)"/>
-                    </scr:component>""".formatted(version, name, LOAD, conditionId));
+                      %s
+                    </scr:component>""".formatted(version, name, LOAD, conditionId, elements));
         }
         return jar;
     }
@@ -129,6 +137,11 @@ final class Jars {
     /** Builds the bundle with a protocol that fails on demand. */
     static Path faultyProtocol(Path folder) throws IOException {
         return user(folder, "test-faulty", "org.consort,org.consort.spi,org.consort.spi.protocol", "FaultyProtocol");
+    }
+
+    /** Builds the bundle with the command {@code greeter show}. */
+    static Path greeter(Path folder) throws IOException {
+        return user(folder, "test-greeter", "org.consort,org.consort.commands", "Greeter");
     }
 
     /** Builds the bundle that reports the bundles and configurations in its container. */
@@ -203,6 +216,15 @@ final class Jars {
             }
             return bytes;
         });
+    }
+
+    /** Returns a copy of a bundle, with bundle version 0.1.1, in which a class can't be loaded. */
+    static Path broken(String bundle, String simpleName, Path folder) throws IOException {
+        return copy(
+                of(bundle),
+                folder.resolve("without-" + simpleName + ".jar"),
+                Map.of("Bundle-Version", "0.1.1"),
+                (name, bytes) -> name.endsWith("/" + simpleName + ".class") ? new byte[0] : bytes);
     }
 
     /** Returns a copy of a bundle in which these manifest headers are set. An empty value clears a header. */

@@ -1,35 +1,44 @@
 package org.consort.objects.osgi;
 
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Health.Problem;
 import org.consort.database.Database;
+import org.consort.internal.Daemons;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleListener;
 import org.osgi.framework.hooks.service.ListenerHook;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 
 /**
  * Provides the OSGi conditions {@code consort/GROUP/member} and {@code consort/GROUP/leader/ELECTION}.
  *
- * <p>A node is a candidate in an election while one of its bundles listens for that condition, in the same way that
- * Remote Service Admin imports services on demand. A node that lacks the dependent component therefore never takes the
- * leadership from a node that has it. Thread-safe.
+ * <p>A node takes part in an election on demand, in the same way that Remote Service Admin imports services: while one
+ * of its bundles listens for that condition, and the {@link Candidacy} finds that its components could start.
+ * Thread-safe.
  */
 @Component(immediate = true, configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class Conditions implements ListenerHook, ProblemSource {
@@ -37,22 +46,89 @@ public final class Conditions implements ListenerHook, ProblemSource {
     private static final Pattern TERM = Pattern.compile("\\(osgi\\.condition\\.id=(consort/[^()*]*)\\)");
     private static final Pattern VALID = Pattern.compile("consort/[^/]+/(member|leader/[\\w.-]{1,64})");
 
+    /**
+     * How often singletons are checked. Declarative Services has no event for a satisfied reference or a failed
+     * activation, and publishes its change count only every five seconds.
+     */
+    private static final long POLL_MILLIS = 1000;
+
+    /** The conditions that a listener of a bundle waits for. */
+    private record Wanted(long bundle, List<String> ids) {}
+
     private final BundleContext context;
-    private final Map<ListenerInfo, List<String>> wantedIds = new ConcurrentHashMap<>();
+    private final Singletons singletons;
+    private final Map<ListenerInfo, Wanted> wantedIds = new ConcurrentHashMap<>();
     private final Map<Group, GroupConditions> groups = new ConcurrentHashMap<>();
+    private final Semaphore changes = new Semaphore(0);
+    private final BundleListener whenBundlesChange = event -> changes.release();
+    private volatile @Nullable Throwable failure;
+    private volatile boolean isClosed;
 
     /** Called by Declarative Services. */
     @Activate
-    public Conditions(BundleContext context) {
+    public Conditions(BundleContext context, @Reference ServiceComponentRuntime runtime) {
         this.context = context;
+        this.singletons = new Singletons(runtime);
+        context.addBundleListener(whenBundlesChange);
+        Daemons.start(this::run, "consort-singletons");
+    }
+
+    /** Stops checking the singletons. */
+    @Deactivate
+    public void close() {
+        context.removeBundleListener(whenBundlesChange);
+        isClosed = true;
+        changes.release();
+    }
+
+    private void run() {
+        boolean polls = false;
+        while (!isClosed) {
+            try {
+                changes.tryAcquire(polls ? POLL_MILLIS : Long.MAX_VALUE, TimeUnit.MILLISECONDS);
+                changes.drainPermits();
+                polls = !isClosed && !groups.isEmpty() && checkSingletons();
+                failure = null;
+            } catch (InterruptedException | RuntimeException | Error e) {
+                // Nothing is allocated here, because the heap may be full. The next check starts from scratch.
+                polls = true;
+                failure = e;
+            }
+        }
+    }
+
+    /** Returns true if there are any singletons. */
+    private boolean checkSingletons() {
+        Map<Long, Set<String>> listeners = new HashMap<>();
+        wantedIds
+                .values()
+                .forEach(wanted -> wanted.ids.stream()
+                        .filter(Conditions::isLeaderCondition)
+                        .forEach(id -> listeners
+                                .computeIfAbsent(wanted.bundle, any -> new HashSet<>())
+                                .add(id)));
+        Map<String, List<Singleton>> found = singletons.find(listeners);
+        groups.values().forEach(group -> group.decide(found));
+        return !found.isEmpty();
+    }
+
+    /** Returns the IDs of Consort's conditions that a filter names. */
+    static List<String> idsIn(String filter) {
+        return TERM.matcher(filter).results().map(term -> term.group(1)).toList();
+    }
+
+    static boolean isLeaderCondition(String id) {
+        Matcher valid = VALID.matcher(id);
+        return valid.matches() && !valid.group(1).equals("member");
     }
 
     /** Starts to provide the OSGi conditions of a group. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addGroup(Group group) {
-        GroupConditions conditions = new GroupConditions(context, group, () -> elections(group));
+        GroupConditions conditions = new GroupConditions(context, group, changes::release);
         groups.put(group, conditions);
         conditions.refresh();
+        changes.release();
     }
 
     /** Removes a group that the node is about to leave. */
@@ -87,33 +163,30 @@ public final class Conditions implements ListenerHook, ProblemSource {
      * framework may report the removal of a listener before its addition.
      */
     private void update(ListenerInfo listener) {
-        List<String> ids = TERM.matcher(Objects.toString(listener.getFilter(), ""))
-                .results()
-                .map(term -> term.group(1))
-                .toList();
+        List<String> ids = idsIn(Objects.toString(listener.getFilter(), ""));
         if (!ids.isEmpty()) {
-            wantedIds.compute(listener, (same, before) -> listener.isRemoved() ? null : ids);
-            groups.values().forEach(GroupConditions::refresh);
+            wantedIds.compute(
+                    listener,
+                    (same, before) -> listener.isRemoved()
+                            ? null
+                            : new Wanted(listener.getBundleContext().getBundle().getBundleId(), ids));
+            changes.release();
         }
-    }
-
-    private Stream<String> wanted() {
-        return wantedIds.values().stream().flatMap(List::stream).distinct().sorted();
-    }
-
-    private Set<String> elections(Group group) {
-        String prefix = GroupConditions.id(group, "leader/");
-        return wanted().filter(id -> id.startsWith(prefix) && VALID.matcher(id).matches())
-                .map(id -> id.substring(prefix.length()))
-                .collect(Collectors.toSet());
     }
 
     @Override
     public List<Problem> problems() {
-        return Stream.concat(
-                        wanted().flatMap(id -> problem(id).stream()),
-                        groups.values().stream().flatMap(group -> group.problems().stream()))
-                .toList();
+        List<Problem> found = new ArrayList<>();
+        wantedIds.values().stream()
+                .flatMap(wanted -> wanted.ids.stream())
+                .distinct()
+                .sorted()
+                .forEach(id -> problem(id).ifPresent(found::add));
+        groups.values().forEach(group -> found.addAll(group.problems()));
+        Optional.ofNullable(failure)
+                .ifPresent(e ->
+                        found.add(ProblemCode.CHECK_FAILED.of("singletons", "the singletons can't be checked: " + e)));
+        return found;
     }
 
     private Optional<Problem> problem(String id) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -14,11 +15,16 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.consort.ConsortException;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.Health.Problem;
 import org.consort.Registration;
+import org.consort.database.Database;
+import org.consort.database.Key;
+import org.consort.database.LockRequest;
 import org.consort.internal.Daemons;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
@@ -37,6 +43,7 @@ import org.osgi.framework.ServiceRegistration;
 final class GroupConditions implements GroupListener, ProblemSource {
 
     private static final String CONDITION = "org.osgi.service.condition.Condition";
+    private static final String LEADERS = "objects.leaders";
 
     /**
      * How long closing waits for the components to stop. A component that takes longer still has the group's
@@ -46,7 +53,7 @@ final class GroupConditions implements GroupListener, ProblemSource {
 
     private final BundleContext context;
     private final Group group;
-    private final Supplier<Set<String>> elections;
+    private final Runnable onChange;
     private final Registration listener;
 
     /**
@@ -65,6 +72,14 @@ final class GroupConditions implements GroupListener, ProblemSource {
     private Optional<ServiceRegistration<?>> member = Optional.empty();
     private final CompletableFuture<Void> memberEnded = new CompletableFuture<>();
 
+    /** This node's part in each election, by name. Used only by {@link #decide}. */
+    private final Map<String, Candidacy> candidacies = new TreeMap<>();
+
+    /** The names of the elections in which this node should be a candidate now. */
+    private volatile Set<String> elections = Set.of();
+
+    private volatile List<Problem> singletonProblems = List.of();
+
     private final Lock lock = new ReentrantLock();
     private final Map<String, Registration> candidates = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> withdrawals = CompletableFuture.completedFuture(null);
@@ -74,12 +89,12 @@ final class GroupConditions implements GroupListener, ProblemSource {
     /**
      * Starts to listen to the group.
      *
-     * @param elections supplies the names of the elections in which this node should currently be a candidate
+     * @param onChange asks for a call of {@link #decide}, without blocking
      */
-    GroupConditions(BundleContext context, Group group, Supplier<Set<String>> elections) {
+    GroupConditions(BundleContext context, Group group, Runnable onChange) {
         this.context = context;
         this.group = group;
-        this.elections = elections;
+        this.onChange = onChange;
         this.listener = group.listen(this);
     }
 
@@ -95,6 +110,67 @@ final class GroupConditions implements GroupListener, ProblemSource {
     @Override
     public void onState(Group.State state, String why) {
         refresh();
+        onChange.run();
+    }
+
+    /**
+     * Enters and leaves elections. Calls must not overlap.
+     *
+     * @param singletons the singletons of all groups, by the ID of their condition
+     */
+    void decide(Map<String, List<Singleton>> singletons) {
+        String prefix = id(group, "leader/");
+        candidacies.keySet().removeIf(election -> !singletons.containsKey(prefix + election));
+        singletons.forEach((id, members) -> {
+            if (id.startsWith(prefix)) {
+                String election = id.substring(prefix.length());
+                candidacies
+                        .computeIfAbsent(election, any -> new Candidacy(id))
+                        .update(members, leader(election), () -> isContested(election), System.nanoTime());
+            }
+        });
+        singletonProblems = candidacies.values().stream()
+                .flatMap(each -> each.problems().stream())
+                .toList();
+        Set<String> wanted = candidacies.entrySet().stream()
+                .filter(each -> each.getValue().isCandidate())
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
+        elections = wanted;
+        if (!wanted.equals(candidates.keySet()) || failure.isPresent()) {
+            refresh();
+        }
+    }
+
+    private Candidacy.Leader leader(String election) {
+        try {
+            return group.state() != Group.State.ACTIVE
+                    ? Candidacy.Leader.UNKNOWN
+                    : LeaderElection.of(group, election)
+                            .local()
+                            .leader()
+                            .map(leader -> leader.equals(group.self()) ? Candidacy.Leader.SELF : Candidacy.Leader.OTHER)
+                            .orElse(Candidacy.Leader.NOBODY);
+        } catch (ConsortException e) {
+            // The node has just left, or its database is being replaced.
+            return Candidacy.Leader.UNKNOWN;
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            // The group has no database. Entering the election reports that.
+            return Candidacy.Leader.NOBODY;
+        }
+    }
+
+    /** Returns true if another member waits for the election's lock, and false if that can't be found out now. */
+    private boolean isContested(String election) {
+        List<LockRequest.Scope> scopes =
+                LockRequest.exclusive(LEADERS, Key.of(election)).scopes();
+        return Blocking.join(group.get(Database.class)
+                .locks()
+                .thenApply(locks -> locks.stream()
+                        .anyMatch(lock ->
+                                lock.scopes().equals(scopes) && !lock.member().equals(group.self())))
+                .exceptionally(failure -> false)
+                .completeOnTimeout(false, 1, TimeUnit.SECONDS));
     }
 
     /** Updates the conditions after a change of the group's state or of the wanted elections. Does not block. */
@@ -102,7 +178,7 @@ final class GroupConditions implements GroupListener, ProblemSource {
         memberThread.execute(this::updateMember);
         lock.lock();
         try {
-            Set<String> wanted = closed ? Set.of() : elections.get();
+            Set<String> wanted = closed ? Set.of() : elections;
             candidates.forEach((election, candidate) -> {
                 if (!wanted.contains(election)) {
                     candidates.remove(election);
@@ -158,6 +234,7 @@ final class GroupConditions implements GroupListener, ProblemSource {
                 () -> {
                     ServiceRegistration<?> condition =
                             register("leader/" + election, Map.of("consort.fencing.token", grant.fencingToken()));
+                    onChange.run();
                     Blocking.join(over);
                     condition.unregister();
                 },
@@ -187,7 +264,7 @@ final class GroupConditions implements GroupListener, ProblemSource {
 
     @Override
     public List<Problem> problems() {
-        return failure.stream().toList();
+        return Stream.concat(failure.stream(), singletonProblems.stream()).toList();
     }
 
     /** Unregisters the conditions, so that their components stop while they can still use the group. */

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.consort.Health.Problem;
 import org.consort.commands.AvailableModules;
+import org.consort.internal.osgi.ActivationFailure;
 import org.consort.internal.osgi.ProblemCode;
 import org.osgi.framework.Constants;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
@@ -17,6 +18,7 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 final class ComponentProblems {
 
     private static final String CONDITION = "osgi.ds.satisfying.condition.target";
+    private static final String MEMBER_CONDITION = "(?s)(?!.*=consort/[^/]+/leader/).*=consort/.*";
     private static final String NODE_COMPONENT = "org.consort.node.NodeComponent";
 
     private ComponentProblems() {}
@@ -28,8 +30,8 @@ final class ComponentProblems {
     }
 
     /**
-     * Returns the problem of a component. An application's component counts only if it depends on a condition of
-     * Consort, and has failed.
+     * Returns the problem of a component. An application's component counts only if it depends on a member condition,
+     * and has failed. The bundle that runs the elections reports the singletons.
      */
     static Optional<Problem> of(ComponentConfigurationDTO component) {
         boolean isOurs = isOurs(component.description);
@@ -37,8 +39,8 @@ final class ComponentProblems {
                 String.valueOf(component.properties.getOrDefault(Constants.SERVICE_PID, component.description.name));
         if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION
                 && (isOurs
-                        || String.valueOf(component.properties.get(CONDITION)).contains("=consort/"))) {
-            String reason = reason(component.failure);
+                        || String.valueOf(component.properties.get(CONDITION)).matches(MEMBER_CONDITION))) {
+            String reason = ActivationFailure.reason(component.failure);
             // Skip a component that failed only because a service that it needs has failed. That service is reported
             // separately, with the actual reason.
             return reason.startsWith("Unable to get service for reference")
@@ -69,27 +71,5 @@ final class ComponentProblems {
             }
         }
         return String.join(", ", missing);
-    }
-
-    /**
-     * Returns the message of the innermost cause that was thrown by Consort's code, else that of the innermost cause.
-     */
-    static String reason(String stackTrace) {
-        String ours = "";
-        String last = "";
-        boolean first = false;
-        for (String line : stackTrace.lines().toList()) {
-            if (first && line.startsWith("\tat org.consort.")) {
-                ours = last;
-            }
-            first = !line.startsWith("\t") && !line.startsWith(" ");
-            if (first) {
-                String text = line.startsWith("Caused by: ") ? line.substring("Caused by: ".length()) : line;
-                // Strip the class names. The message of an exception that only wraps a cause repeats the cause's class
-                // name and message.
-                last = text.replaceFirst("^([\\w.$]+: )+", "");
-            }
-        }
-        return ours.isEmpty() ? last : ours;
     }
 }

@@ -12,6 +12,7 @@ import org.consort.internal.HeapSensor;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
+import org.consort.internal.osgi.ActivationFailure;
 import org.osgi.framework.Constants;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -102,7 +103,7 @@ public final class FailedParts implements ProblemSource {
                 for (ComponentConfigurationDTO each : components.getComponentConfigurationDTOs(description)) {
                     if (each.state == ComponentConfigurationDTO.FAILED_ACTIVATION
                             && each.properties.get(Constants.SERVICE_PID) instanceof String pid) {
-                        failed.put(pid, ComponentProblems.reason(each.failure));
+                        failed.put(pid, ActivationFailure.reason(each.failure));
                     }
                 }
             }
