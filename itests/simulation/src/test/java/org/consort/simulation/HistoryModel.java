@@ -100,6 +100,7 @@ final class HistoryModel implements StateMachine {
             settings.allow(List.of("limit.bytes"));
             NodeModel model = new NodeModel();
             model.failsIn = failsIn;
+            model.failIfIn("create");
             return model;
         }
     }

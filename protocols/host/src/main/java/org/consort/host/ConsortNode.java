@@ -46,6 +46,7 @@ import org.consort.host.kernel.modules.GroupModules;
 import org.consort.host.kernel.modules.HostModules;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.host.kernel.modules.StaticModuleRegistry;
+import org.consort.host.kernel.modules.WorkingModules;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
@@ -67,6 +68,10 @@ public final class ConsortNode implements Node {
 
     private final NodeSettings settings;
     private final ModuleRegistry modules;
+
+    /** The modules as each group sees them. They outlive a leave, so that the next join avoids what has failed. */
+    private final Map<String, WorkingModules> modulesByGroup = new ConcurrentHashMap<>();
+
     private final Environment environment;
     private final NodeMemory memory;
     private final Map<String, HostedGroup> groups = new TreeMap<>();
@@ -120,7 +125,7 @@ public final class ConsortNode implements Node {
                 !group.protocol().equals(GroupSettings.named(group.name()).protocol());
         return join(group, isProtocolNamed, () -> {
             GroupValidation.requireProtocol(group, modules);
-            return request(group, own);
+            return request(group, modulesOf(group.name()), own);
         });
     }
 
@@ -132,7 +137,7 @@ public final class ConsortNode implements Node {
      * @param isProtocolNamed whether the operator has configured the protocol, so that it overrides that of a backup
      */
     public Group joinWithAnyProtocol(GroupSettings group, boolean isProtocolNamed) {
-        return join(group, isProtocolNamed, () -> request(group));
+        return join(group, isProtocolNamed, () -> request(group, modulesOf(group.name())));
     }
 
     private Group join(GroupSettings group, boolean isProtocolNamed, Supplier<Request> checked) {
@@ -171,7 +176,7 @@ public final class ConsortNode implements Node {
      */
     public void validate(GroupSettings next, Group group) {
         GroupValidation.requireProtocol(next, modules);
-        Request request = request(next);
+        Request request = request(next, modulesOf(next.name()).copy());
         new GroupValidation(request.checked(), request.models()).checkModels(next, group);
         for (VersionLevel used : group.status().versions()) {
             if (used.level() != VersionLevel.NONE
@@ -183,21 +188,40 @@ public final class ConsortNode implements Node {
         }
     }
 
-    private Request request(GroupSettings group, ModelFactory... own) {
-        GroupValidation valid = GroupValidation.of(group, modules, List.of(own));
+    private WorkingModules modulesOf(String group) {
+        return modules.isDynamic()
+                ? modulesByGroup.computeIfAbsent(group, name -> new WorkingModules(modules))
+                : new WorkingModules(modules);
+    }
+
+    /** Returns the versions of modules that have failed in the group of this name, also if it is not open now. */
+    public List<WorkingModules.Rejection> rejectedModules(String group) {
+        return Optional.ofNullable(modulesByGroup.get(group))
+                .map(WorkingModules::rejections)
+                .orElse(List.of());
+    }
+
+    private Request request(GroupSettings group, WorkingModules working, ModelFactory... own) {
+        GroupValidation valid = GroupValidation.of(group, working, List.of(own));
         HostSettings checked = valid.host();
         GroupCounters counters = new GroupCounters();
         GroupSecurity security =
                 GroupSecurity.read(group.name(), checked.security(), () -> counters.add(Count.FRAMES_FORGED));
-        Transport transport = modules.transport(group.transport());
+        Transport transport = working.transport(group.transport());
         security.setConfiguredTransport(group.transport(), transport);
         security.refusal(group.transport(), transport).ifPresent(why -> {
             throw new IllegalArgumentException("group " + group.name() + ": " + why);
         });
         Environment ofGroup = transport.isExposed() ? environment.forExposedGroup() : environment;
-        modules.protocol(group.protocol())
+        working.protocol(group.protocol())
                 .ifPresent(factory -> StackValidator.checkStorage(factory, protocolSettings(group), ofGroup));
-        return new Request(group, checked, valid.models(), List.of(own), new Protection(counters, security), ofGroup);
+        return new Request(
+                group,
+                checked,
+                valid.models(),
+                new GroupModules(working, List.of(own), security),
+                new Protection(counters, security),
+                ofGroup);
     }
 
     private static Settings protocolSettings(GroupSettings asked) {
@@ -209,7 +233,7 @@ public final class ConsortNode implements Node {
             GroupSettings group,
             HostSettings checked,
             List<ModelFactory> models,
-            List<ModelFactory> own,
+            GroupModules modules,
             Protection protection,
             Environment environment) {}
 
@@ -245,7 +269,7 @@ public final class ConsortNode implements Node {
                 request.checked(),
                 request.group(),
                 environment,
-                new GroupModules(modules, request.own(), request.protection().security()),
+                request.modules(),
                 executors,
                 environment.disk(group),
                 request.protection().counters(),
@@ -371,6 +395,14 @@ public final class ConsortNode implements Node {
         if (group instanceof HostedGroup hosted) {
             hosted.models().onChange(action);
         }
+    }
+
+    /**
+     * Sets the action that runs when the group has rejected a version of a module. The action must not block, and has
+     * to call {@link #reconcileModules}, as the default action does.
+     */
+    public static void onModuleRejected(Group group, Runnable action) {
+        ((HostedGroup) group).updates().onRejection(action);
     }
 
     /**

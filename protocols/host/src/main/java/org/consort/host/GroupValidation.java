@@ -64,7 +64,9 @@ record GroupValidation(HostSettings host, List<ModelFactory> models) {
                 refuseSettingsOf(group, type, "the protocol is " + group.protocol() + ". Set protocol = " + type);
             }
         }
-        modules.protocol(group.protocol()).ifPresent(protocol -> checkProtocol(group, host, protocol));
+        modules.protocol(group.protocol())
+                .ifPresent(preferred ->
+                        modules.useFirstThatWorks(preferred, protocol -> checkProtocol(group, host, protocol)));
         return new GroupValidation(host, List.copyOf(models.values()));
     }
 

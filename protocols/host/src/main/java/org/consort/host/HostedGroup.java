@@ -192,7 +192,8 @@ final class HostedGroup
                     factories,
                     new Settings(
                             "group " + name(), groupContext.requestedSettings().settings()),
-                    this);
+                    this,
+                    groupContext.modules());
             retained.resume();
         } catch (RuntimeException e) {
             groupContext.executors().close();
@@ -276,7 +277,9 @@ final class HostedGroup
             over.open(
                     groupContext.channelRequest(self()),
                     new CrossThreadHandler(new MemberChannelHandler(groupContext, this, own, learned)));
-        } catch (RuntimeException e) {
+            updates.channelOpened();
+        } catch (RuntimeException | LinkageError e) {
+            updates.channelFailed(on, e);
             Transport open = groupContext.modules().openTransports().get(on);
             if (open == null || groupContext.security().refusal(on, open).isPresent()) {
                 status.setTransport(groupContext.requestedSettings().transport());

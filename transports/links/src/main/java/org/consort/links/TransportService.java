@@ -1,6 +1,5 @@
 package org.consort.links;
 
-import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,18 +7,18 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.Claim;
 import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.PostponedException;
+import org.consort.internal.osgi.Provider;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
-import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
-import org.osgi.framework.ServiceListener;
 import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 import org.slf4j.Logger;
@@ -29,9 +28,8 @@ import org.slf4j.Logger;
  * properties contain the transport's name and address. If a new version of the configuration is invalid, or its
  * transport can't be opened, the previous transport keeps running, and the {@code status} command reports why.
  *
- * <p>Two installed versions of a transport's bundle get the same configuration, but can't share a port. So each bundle
- * publishes a service as its <em>claim</em> to the configuration, and only the highest bundle version opens the
- * transport. Thread-safe.
+ * <p>Two installed versions of a transport's bundle get the same configuration, but can't share a port. So only the
+ * bundle whose {@link Claim} wins opens the transport. Thread-safe.
  */
 public final class TransportService implements AutoCloseable {
 
@@ -41,23 +39,7 @@ public final class TransportService implements AutoCloseable {
     private static final String NAME = "name";
 
     private static final String NAME_PROPERTY = "consort.transport.name";
-    private static final String CLAIM_PROPERTY = "consort.transport.claim";
-    private static final String STATE_PROPERTY = "consort.transport.state";
     private static final List<String> ZERO_IS_UNSET = List.of("loops", "handshake.ms");
-
-    private enum Claim {
-        CLOSED,
-        OPEN,
-        WITHDRAWN;
-
-        /**
-         * Returns true if the claim is in this state. States are compared by name, because the other bundle may have
-         * its own copy of this class.
-         */
-        boolean isStateOf(ServiceReference<?> claim) {
-            return name().equals(claim.getProperty(STATE_PROPERTY));
-        }
-    }
 
     private record Version(String name, Map<String, String> settings) {
         boolean maySharePortWith(Version other) {
@@ -81,11 +63,12 @@ public final class TransportService implements AutoCloseable {
     private final BundleContext context;
     private final TransportFactory factory;
     private final ManagedConfiguration configuration;
-    private final String pid;
-    private final ServiceRegistration<Object> claim;
-    private final ServiceListener whenClaimsChange;
+    private final Claim claim;
     private Optional<Running> running = Optional.empty();
     private Optional<Failure> failure = Optional.empty();
+
+    /** The version that ran when another bundle took over. It comes back if that bundle fails to open. */
+    private Optional<Version> handedOver = Optional.empty();
 
     /**
      * Opens the transport and registers it, or reports why it can't. Call it when the component is activated.
@@ -96,14 +79,8 @@ public final class TransportService implements AutoCloseable {
         this.context = context;
         this.factory = factory;
         configuration = new ManagedConfiguration(context, properties, this::apply, TransportService::log);
-        pid = String.valueOf(properties.get(Constants.SERVICE_PID));
-        claim = context.registerService(Object.class, new Object(), claimProperties(Claim.CLOSED));
-        whenClaimsChange = event -> {
-            if (isRival(event.getServiceReference())) {
-                configuration.applySoon();
-            }
-        };
-        context.addServiceListener(whenClaimsChange);
+        String pid = String.valueOf(properties.get(Constants.SERVICE_PID));
+        claim = new Claim(context, pid, "the transport " + pid, configuration::applySoon);
         configuration.apply();
     }
 
@@ -115,42 +92,42 @@ public final class TransportService implements AutoCloseable {
     /** Unregisters the transport and closes it gracefully, which sends goodbye messages to its peers. */
     @Override
     public void close() {
-        context.removeServiceListener(whenClaimsChange);
         configuration.close();
         stop();
-        // Mark the claim as withdrawn first, because listeners are called before a service is unregistered, and might
-        // still find the claim.
-        claim.setProperties(claimProperties(Claim.WITHDRAWN));
-        claim.unregister();
+        claim.close();
     }
 
     private Optional<String> apply(Map<String, String> given) {
-        List<ServiceReference<Object>> rivals =
-                references(Object.class).filter(this::isRival).toList();
-        Optional<Bundle> higher = rivals.stream()
-                .filter(rival -> !Claim.WITHDRAWN.isStateOf(rival))
-                .map(ServiceReference::getBundle)
-                .filter(other -> other != null
-                        && other.getVersion().compareTo(context.getBundle().getVersion()) > 0)
-                .findFirst();
-        if (higher.isPresent()) {
+        Optional<Provider> other = claim.yieldsTo();
+        if (other.isPresent()) {
+            handedOver = running.map(Running::version).or(() -> handedOver);
             stop();
-            return Optional.of("is used by version " + higher.get().getVersion() + " of "
-                    + higher.get().getSymbolicName());
-        } else if (running.isEmpty() && rivals.stream().anyMatch(rival -> Claim.OPEN.isStateOf(rival))) {
+            handedOver = handedOver.filter(last -> !claim.isBlocked());
+            return other.filter(any -> !claim.hasFailed())
+                    .map(provider -> "is used by version " + provider.version() + " of " + provider.name());
+        } else if (claim.isBlocked()) {
             throw new PostponedException("an older version of its bundle to close the transport");
         }
-        return configure(given);
+        try {
+            return configure(given);
+        } catch (RuntimeException | LinkageError e) {
+            if (running.isEmpty()) {
+                reopenOrFail(e);
+            }
+            throw e;
+        }
     }
 
-    /** Returns true if the service is another bundle's claim to the same configuration. */
-    private boolean isRival(ServiceReference<?> service) {
-        return pid.equals(service.getProperty(CLAIM_PROPERTY))
-                && !context.getBundle().equals(service.getBundle());
-    }
-
-    private Dictionary<String, Object> claimProperties(Claim state) {
-        return FrameworkUtil.asDictionary(Map.of(CLAIM_PROPERTY, pid, STATE_PROPERTY, state.name()));
+    private void reopenOrFail(Throwable cause) {
+        try {
+            handedOver.ifPresent(last -> register(last, open(last)));
+        } catch (RuntimeException | LinkageError e) {
+            // The caller reports the first failure.
+            LOG.debug("the previous settings no longer work", e);
+        }
+        if (running.isEmpty()) {
+            claim.failed(cause);
+        }
     }
 
     private Optional<String> configure(Map<String, String> given) {
@@ -267,7 +244,8 @@ public final class TransportService implements AutoCloseable {
                 version.name,
                 "consort.address",
                 transport.address());
-        claim.setProperties(claimProperties(Claim.OPEN));
+        handedOver = Optional.empty();
+        claim.opened(transport);
         running = Optional.of(new Running(
                 version,
                 transport,
@@ -279,7 +257,7 @@ public final class TransportService implements AutoCloseable {
             running = Optional.empty();
             last.service.unregister();
             last.transport.close();
-            claim.setProperties(claimProperties(Claim.CLOSED));
+            claim.closed();
         });
     }
 

@@ -1,15 +1,19 @@
 package org.consort.services.machine;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.Group;
+import org.consort.internal.osgi.Provider;
 import org.consort.service.Services;
 import org.consort.spi.Settings;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.replication.ReplicationAlgorithm;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -24,6 +28,7 @@ public final class ServicesFactory implements ModelFactory {
     static final String NAME = "services";
 
     private final Map<String, ReplicationAlgorithm> algorithms = new ConcurrentHashMap<>();
+    private final List<ReplicationAlgorithm> offered = new CopyOnWriteArrayList<>();
     private final Map<Thread, String> active = new ConcurrentHashMap<>();
     private final InitialFields.Cache initialFields = new InitialFields.Cache();
 
@@ -34,17 +39,44 @@ public final class ServicesFactory implements ModelFactory {
     }
 
     /** Adds a replication algorithm. */
-    @Reference(
-            cardinality = ReferenceCardinality.MULTIPLE,
-            policy = ReferencePolicy.DYNAMIC,
-            policyOption = ReferencePolicyOption.GREEDY)
     public void addAlgorithm(ReplicationAlgorithm algorithm) {
         algorithms.put(algorithm.name(), algorithm);
     }
 
+    /** Adds an algorithm that a bundle offers. Of several with one name, that of the highest version is used. */
+    @Reference(
+            cardinality = ReferenceCardinality.MULTIPLE,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    public void addOffered(ReplicationAlgorithm algorithm) {
+        Provider provider = providerOf(algorithm);
+        Provider own = providerOf(this);
+        // Each version of this bundle keeps to its own algorithms, because the other one may be the one that has
+        // failed.
+        if (provider.equals(own) || !provider.name().equals(own.name())) {
+            offered.add(algorithm);
+            choose(algorithm.name());
+        }
+    }
+
     /** Removes a replication algorithm. Services that use it keep it until the member rejoins. */
-    public void removeAlgorithm(ReplicationAlgorithm algorithm) {
-        algorithms.remove(algorithm.name(), algorithm);
+    public void removeOffered(ReplicationAlgorithm algorithm) {
+        if (offered.remove(algorithm)) {
+            choose(algorithm.name());
+        }
+    }
+
+    private void choose(String name) {
+        algorithms.compute(
+                name,
+                (same, before) -> offered.stream()
+                        .filter(each -> each.name().equals(name))
+                        .min(Comparator.comparing(ServicesFactory::providerOf, Provider.PREFERENCE))
+                        .orElse(null));
+    }
+
+    private static Provider providerOf(Object service) {
+        return Provider.of(FrameworkUtil.getBundle(service.getClass()));
     }
 
     @Override

@@ -1,46 +1,35 @@
 package org.consort.services.osgi;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.consort.Health.Problem;
 import org.consort.Registration;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.ProblemCode;
+import org.consort.internal.osgi.Provider;
 import org.consort.service.Services;
+import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.util.tracker.ServiceTracker;
 import org.osgi.util.tracker.ServiceTrackerCustomizer;
 import org.slf4j.Logger;
 
 /**
- * The distribution provider of the Remote Services specification: replicates OSGi services whose properties ask for it,
- * and registers proxies of the services of each group.
+ * Replicates OSGi services whose properties ask for it, and registers proxies of the services of each group.
  *
  * <p>{@code service.exported.interfaces} and {@code service.exported.configs=consort.ALGORITHM} export a service,
  * {@code consort.group} names the group, and {@code consort.service} the service. A proxy has the service's own
  * properties, {@code service.imported=true}, {@code consort.group} and {@code consort.service}. A service without
  * {@code service.exported.configs} is exported as an endpoint, which has one object.
  */
-@Component(
-        service = Whiteboard.class,
-        immediate = true,
-        property = {
-            "remote.configs.supported=consort.active",
-            "remote.configs.supported=consort.hot-standby",
-            "remote.intents.supported=" + Intents.BASIC,
-            "remote.intents.supported=" + Intents.ASYNC
-        })
-public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
+final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
 
     private static final Logger LOG = PlainTextLogger.of(Whiteboard.class);
     private static final String FILTER = "(&(" + ExportedService.INTERFACES + "=*)(|(" + ExportedService.CONFIGS
@@ -62,49 +51,78 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
 
     private final BundleContext bundles;
     private final ServiceTracker<Object, Object> tracker;
+    private final ServiceTracker<Services, Services> groupTracker;
+    private final Map<ServiceReference<?>, Problem> failures = new ConcurrentHashMap<>();
     private final Map<ServiceReference<?>, List<ExportedService>> exports = new ConcurrentHashMap<>();
     private final Map<String, Services> groups = new ConcurrentHashMap<>();
     private final Map<ExportedObject, Registration> registered = new ConcurrentHashMap<>();
     private final Map<String, ImportedServices> imports = new ConcurrentHashMap<>();
 
-    /** Starts to track the OSGi services that are to be exported. */
-    @Activate
-    public Whiteboard(BundleContext bundles) throws InvalidSyntaxException {
+    Whiteboard(BundleContext bundles) {
         this.bundles = bundles;
-        this.tracker = new ServiceTracker<>(bundles, bundles.createFilter(FILTER), this);
+        try {
+            this.tracker = new ServiceTracker<>(bundles, bundles.createFilter(FILTER), this);
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError(e);
+        }
+        this.groupTracker = new ServiceTracker<>(bundles, Services.class, null) {
+            @Override
+            public @Nullable Services addingService(ServiceReference<Services> reference) {
+                Services services = super.addingService(reference);
+                if (services != null) {
+                    addServices(services, String.valueOf(reference.getProperty(ExportedService.GROUP)));
+                }
+                return services;
+            }
+
+            @Override
+            public void removedService(ServiceReference<Services> reference, Services services) {
+                removeServices(services, String.valueOf(reference.getProperty(ExportedService.GROUP)));
+                super.removedService(reference, services);
+            }
+        };
+    }
+
+    /** Starts to track the groups, and the OSGi services that are to be exported. */
+    void open() {
         tracker.open();
+        groupTracker.open();
     }
 
     /** Withdraws all exported objects, and the proxies of all imported services. */
-    @Deactivate
-    public void close() {
+    void close() {
         tracker.close();
-        imports.values().forEach(ImportedServices::close);
+        groupTracker.close();
+    }
+
+    /** Returns a problem for each service that could not be exported. */
+    List<Problem> problems() {
+        return failures.values().stream()
+                .sorted(Comparator.comparing(Problem::message))
+                .toList();
     }
 
     /**
      * Called when the services of a group become available. Imports them, and exports the objects that belong to that
      * group.
      */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addServices(Services services, Map<String, Object> properties) {
-        String group = String.valueOf(properties.get(ExportedService.GROUP));
+    private void addServices(Services services, String group) {
         groups.put(group, services);
         imports.put(group, new ImportedServices(bundles, group, services));
         exports.forEach((reference, exported) -> {
             try {
-                exported.stream()
-                        .filter(each -> each.group().equals(group))
-                        .forEach(each -> replicate(reference, each));
-            } catch (RuntimeException e) {
-                logNotExported(reference, e);
+                if (exported.stream().anyMatch(each -> each.group().equals(group))) {
+                    exported.forEach(each -> replicate(reference, each));
+                    failures.remove(reference);
+                }
+            } catch (RuntimeException | LinkageError e) {
+                notExported(reference, e);
             }
         });
     }
 
     /** Called when the services of a group are no longer available. Withdraws the group's proxies and objects. */
-    public void removeServices(Services services, Map<String, Object> properties) {
-        String group = String.valueOf(properties.get(ExportedService.GROUP));
+    private void removeServices(Services services, String group) {
         if (groups.remove(group, services)) {
             ImportedServices gone = imports.remove(group);
             if (gone != null) {
@@ -157,7 +175,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
 
     /**
      * Exports a service again after its properties have changed. If the properties are invalid, the service is
-     * withdrawn and an error is logged, because throwing an exception here would stop the tracker.
+     * withdrawn and reported, because throwing an exception here would stop the tracker.
      */
     @Override
     public void modifiedService(ServiceReference<Object> reference, Object object) {
@@ -167,18 +185,40 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
                     .filter(last -> !exported.contains(last))
                     .forEach(last -> leave(new ExportedObject(reference, last)));
             exported.forEach(each -> replicate(reference, each));
-        } catch (RuntimeException e) {
+            failures.remove(reference);
+        } catch (RuntimeException | LinkageError e) {
             withdraw(reference);
-            logNotExported(reference, e);
+            notExported(reference, e);
         }
     }
 
-    private static void logNotExported(ServiceReference<?> reference, RuntimeException why) {
-        LOG.error(
-                "CONSORT-S101 service {} of bundle {} can't be exported: {}",
+    private void notExported(ServiceReference<?> reference, Throwable why) {
+        Provider provider = Provider.of(reference.getBundle());
+        String service =
+                "service " + String.join(", ", ExportedService.strings(reference.getProperty(Constants.OBJECTCLASS)));
+        String message = service + " of " + provider + " can't be exported: " + why;
+        LOG.error("CONSORT-S101 {}", message);
+        // A service that names no configuration type may be meant for another provider, which has the intents it needs.
+        boolean isForAnother = reference.getProperty(ExportedService.CONFIGS) == null
+                && !Intents.missing(reference::getProperty).isEmpty()
+                && hasOtherProvider();
+        failures.put(
                 reference,
-                reference.getBundle(),
-                why.toString());
+                (isForAnother ? ProblemCode.COMPONENT_LIMITED : ProblemCode.COMPONENT_FAILED).of(service, message));
+        if (reference.getBundle() == null) {
+            // The service was unregistered meanwhile.
+            failures.remove(reference);
+        }
+    }
+
+    private boolean hasOtherProvider() {
+        try {
+            return bundles.getAllServiceReferences(
+                            null, "(&(remote.configs.supported=*)(!(remote.configs.supported=consort.*)))")
+                    != null;
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private List<ExportedService> read(ServiceReference<?> reference, Object object) {
@@ -197,6 +237,7 @@ public final class Whiteboard implements ServiceTrackerCustomizer<Object, Object
     @Override
     public void removedService(ServiceReference<Object> reference, Object object) {
         withdraw(reference);
+        failures.remove(reference);
         bundles.ungetService(reference);
     }
 

@@ -1,6 +1,7 @@
 /**
- * Replicated services for OSGi, configured by service properties. Read {@link org.consort.services.osgi.Whiteboard}
- * first. Thread-safe; users' listeners are called on the group's callback thread.
+ * Replicated services for OSGi, configured by service properties. Read
+ * {@link org.consort.services.osgi.DistributionProvider} first. Thread-safe; users' listeners are called on the group's
+ * callback thread.
  */
 @NullMarked
 package org.consort.services.osgi;

@@ -377,6 +377,10 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
         inEffect = Optional.of(with);
         seeds = GroupConfiguration.namedSeeds(with.current());
         ConsortNode.onModelsChanged(joined.group, this::retry);
+        ConsortNode.onModuleRejected(joined.group, () -> {
+            node.rejectTransports(settings.name());
+            modulesChanged();
+        });
         joined.update();
         joined.group.listen(this);
     }

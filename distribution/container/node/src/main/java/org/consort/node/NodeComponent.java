@@ -18,6 +18,9 @@ import org.consort.NodeSettings;
 import org.consort.host.ConsortNode;
 import org.consort.host.base.runtime.JvmEnvironment;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.Claim;
+import org.consort.internal.osgi.ProblemSource;
+import org.consort.internal.osgi.RejectedModules;
 import org.consort.internal.osgi.StaleWiring;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -29,6 +32,7 @@ import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.FrameworkListener;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -70,6 +74,7 @@ public final class NodeComponent {
     private final BundleClients clients = new BundleClients(this::isStopping);
     private final BundleListener whenRewired = this::bundleChanged;
     private final StopWatchdog stopWatchdog;
+    private final ServiceRegistration<?> moduleProblems;
     private final AtomicBoolean needsRefresh = new AtomicBoolean();
     private Optional<ServicePublisher.Service> service = Optional.empty();
 
@@ -84,6 +89,10 @@ public final class NodeComponent {
         configuration.isNodeNeeded = () -> node.groups().stream().anyMatch(NodeComponent::holdsState);
         this.publisher = new ServicePublisher(bundles, modules::notifyListeners);
         this.stopWatchdog = new StopWatchdog(bundles, node::groups);
+        this.moduleProblems = bundles.registerService(
+                new String[] {ProblemSource.class.getName(), RejectedModules.class.getName()},
+                new ModuleProblems(node, modules, claims.values()),
+                null);
         bundles.addFrameworkListener(whenStarted);
         bundles.addBundleListener(whenRewired);
         bundles.addBundleListener(stopWatchdog);
@@ -173,14 +182,13 @@ public final class NodeComponent {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    public void addTransport(Transport transport, Map<String, Object> properties) {
-        Object name = properties.get("consort.transport.name");
-        modules.add(name == null ? transport.type() : String.valueOf(name), transport);
+    public void addTransport(Transport transport, ServiceReference<Transport> service) {
+        modules.add(transport, service);
     }
 
     /** Removes a transport: returns when no group uses it any more. */
-    public void removeTransport(Transport transport) {
-        modules.remove(transport);
+    public void removeTransport(ServiceReference<Transport> service) {
+        modules.remove(service);
     }
 
     /** Adds a protocol factory to the modules that this node's groups can use. */
@@ -188,13 +196,13 @@ public final class NodeComponent {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    public void addProtocol(ProtocolFactory protocol) {
-        modules.add(protocol);
+    public void addProtocol(ProtocolFactory protocol, ServiceReference<ProtocolFactory> service) {
+        modules.add(protocol, service);
     }
 
     /** Removes a protocol: returns when no group uses it any more. */
-    public void removeProtocol(ProtocolFactory protocol) {
-        modules.remove(protocol);
+    public void removeProtocol(ServiceReference<ProtocolFactory> service) {
+        modules.remove(service);
     }
 
     /** Adds a model factory to the modules that this node's groups can use. */
@@ -202,13 +210,18 @@ public final class NodeComponent {
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    public void addAbstraction(ModelFactory abstraction) {
-        modules.add(abstraction);
+    public void addAbstraction(ModelFactory abstraction, ServiceReference<ModelFactory> service) {
+        modules.add(abstraction, service);
     }
 
     /** Removes a model: returns when no group uses it any more. */
-    public void removeAbstraction(ModelFactory abstraction) {
-        modules.remove(abstraction);
+    public void removeAbstraction(ServiceReference<ModelFactory> service) {
+        modules.remove(service);
+    }
+
+    /** Lets the bundles of the transports that a group has rejected hand their ports to a lower version. */
+    void rejectTransports(String group) {
+        node.rejectedModules(group).forEach(each -> Claim.reject(bundles, each.module(), each.why()));
     }
 
     /** See {@link ConsortNode#joinWithAnyProtocol}. */
@@ -258,6 +271,7 @@ public final class NodeComponent {
                 .forEach(name -> Optional.ofNullable(orphans.remove(name)).ifPresent(ConfiguredGroup::close));
         node.groups().forEach(clients::leaving);
         publisher.unregister(service.stream().toList(), UNREGISTER_NANOS);
+        moduleProblems.unregister();
         stopWatchdog.close();
         bundles.removeBundleListener(stopWatchdog);
         bundles.removeBundleListener(whenRewired);

@@ -4,25 +4,30 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.consort.Health.Problem;
 import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.Provider;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
 import org.osgi.framework.Bundle;
-import org.osgi.framework.FrameworkUtil;
-import org.osgi.framework.Version;
+import org.osgi.framework.ServiceReference;
 import org.slf4j.Logger;
 
 /**
- * The modules that the container currently has as services. Of several modules with the same name, it prefers the
- * module whose bundle has the highest version, and then the oldest service. Thread-safe.
+ * The modules that the container currently has as services, in the {@linkplain Provider#PREFERENCE order of their
+ * bundles}. Thread-safe.
  */
 final class ServiceModuleRegistry implements ModuleRegistry {
 
@@ -45,10 +50,21 @@ final class ServiceModuleRegistry implements ModuleRegistry {
      *
      * @param module the service itself, or a wrapper around it
      */
-    private record Installed(Object service, Object module, String name, Version version) {}
+    record Installed(ServiceReference<?> service, Object module, String name, Provider provider) {
+
+        /** Returns the module's kind and name, which all its versions share. */
+        String what() {
+            String kind =
+                    module instanceof Transport ? "transport" : module instanceof ModelFactory ? "model" : "protocol";
+            return kind + " '" + name + "'";
+        }
+    }
 
     /** The installed modules, in order of preference. */
     private final List<Installed> installed = new ArrayList<>();
+
+    /** The services that can't even say what they are. */
+    private final Map<ServiceReference<?>, Problem> unusable = new ConcurrentHashMap<>();
 
     private final CopyOnWriteArrayList<Watcher> watchers = new CopyOnWriteArrayList<>();
 
@@ -60,63 +76,94 @@ final class ServiceModuleRegistry implements ModuleRegistry {
         watchers.remove(watcher);
     }
 
-    void add(String name, Transport transport) {
-        Transport other = openTransports().get(name);
-        if (other != null) {
-            LOG.error(
-                    "CONSORT-H704 transport={} two transports have this name, at {} and {}, and only one is used:"
-                            + " give one of them another 'name'",
-                    name,
-                    other.address(),
-                    transport.address());
-        }
-        add(transport, transport, name);
+    void add(Transport transport, ServiceReference<?> service) {
+        add(service, "the transport", provider -> {
+            String name = String.valueOf(
+                    Objects.requireNonNullElseGet(service.getProperty("consort.transport.name"), transport::type));
+            installed().stream()
+                    .filter(other -> other.name.equals(name)
+                            && (other.provider.equals(provider)
+                                    || !other.provider.name().equals(provider.name())))
+                    .forEach(other -> {
+                        if (other.module instanceof Transport first) {
+                            LOG.error(
+                                    "CONSORT-H704 transport={} two transports have this name, at {} and {}, and only one is used:"
+                                            + " give one of them another 'name'",
+                                    name,
+                                    first.address(),
+                                    transport.address());
+                        }
+                    });
+            return new Installed(service, transport, name, provider);
+        });
     }
 
-    void add(ProtocolFactory service) {
-        ProtocolFactory protocol;
-        try {
-            protocol = new InstalledProtocol(service, origin(service));
-        } catch (RuntimeException | LinkageError e) {
-            LOG.error("CONSORT-H119 the protocol of {} has failed, and is not used", origin(service), e);
-            return;
-        }
-        add(service, protocol, protocol.type());
+    void add(ProtocolFactory factory, ServiceReference<?> service) {
+        add(service, "the protocol", provider -> {
+            ProtocolFactory protocol = new InstalledProtocol(factory, provider.toString());
+            return new Installed(service, protocol, protocol.type(), provider);
+        });
     }
 
-    void add(ModelFactory model) {
-        Matcher feature = FEATURE_LOCATION.matcher(
-                bundleOf(model).map(Bundle::getLocation).orElse(""));
+    void add(ModelFactory model, ServiceReference<?> service) {
+        Matcher feature = FEATURE_LOCATION.matcher(Optional.ofNullable(service.getBundle())
+                .map(Bundle::getLocation)
+                .orElse(""));
         if (feature.matches()) {
             LOG.error(
                     "CONSORT-H610 group={} model={} is not used, because a feature of this group contains it. A node needs its models before it joins: copy the bundle into deploy/",
                     feature.group(1),
                     model.name());
-        } else {
-            add(model, model, model.name());
+            return;
         }
+        add(service, "the model", provider -> {
+            Objects.requireNonNull(model.type(), "type");
+            Objects.requireNonNull(model.wire(), "wire");
+            return new Installed(service, model, Objects.requireNonNull(model.name(), "name"), provider);
+        });
     }
 
-    private void add(Object service, Object module, String name) {
-        Version version = bundleOf(service).map(Bundle::getVersion).orElse(Version.emptyVersion);
+    private void add(ServiceReference<?> service, String what, Function<Provider, Installed> read) {
+        Provider provider = Provider.of(service.getBundle());
+        Installed module;
+        try {
+            module = read.apply(provider);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("CONSORT-H119 {} of {} has failed, and is not used", what, provider, e);
+            unusable.put(service, provider.rejected(what, "it has thrown " + e, Optional.empty()));
+            return;
+        }
         synchronized (this) {
-            installed.add(new Installed(service, module, name, version));
-            installed.sort(Comparator.comparing(Installed::version).reversed());
+            installed.add(module);
+            installed.sort(Comparator.comparing(Installed::provider, Provider.PREFERENCE));
         }
         watchers.forEach(Watcher::modulesChanged);
     }
 
     /** Removes a module, and returns when no group uses it any more. */
-    void remove(Object service) {
+    void remove(ServiceReference<?> service) {
+        unusable.remove(service);
         List<Installed> removed;
         synchronized (this) {
-            removed = installed.stream().filter(each -> each.service == service).toList();
-            installed.removeIf(each -> each.service == service);
+            removed = installed.stream()
+                    .filter(each -> each.service.equals(service))
+                    .toList();
+            installed.removeIf(each -> each.service.equals(service));
         }
         for (Watcher watcher : watchers) {
             removed.forEach(each -> watcher.release(each.module));
             watcher.modulesChanged();
         }
+    }
+
+    /** Returns all versions of all modules, in order of preference. */
+    synchronized List<Installed> installed() {
+        return List.copyOf(installed);
+    }
+
+    /** Returns the problems of the services that have failed before they were installed. */
+    Map<ServiceReference<?>, Problem> unusable() {
+        return Map.copyOf(unusable);
     }
 
     /** Notifies the watchers of a change, other than a change of the modules, that groups may be waiting for. */
@@ -147,35 +194,35 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     @Override
     public Map<String, Transport> openTransports() {
-        return preferred(Transport.class);
+        Map<String, Transport> byName = new TreeMap<>();
+        for (Installed each : installed()) {
+            if (each.module instanceof Transport transport) {
+                byName.putIfAbsent(each.name, transport);
+            }
+        }
+        return byName;
+    }
+
+    @Override
+    public List<Transport> transports(String name) {
+        return modules(Transport.class, installed().stream().filter(each -> each.name.equals(name)));
     }
 
     @Override
     public List<ProtocolFactory> protocols() {
-        return List.copyOf(preferred(ProtocolFactory.class).values());
+        return modules(ProtocolFactory.class, installed().stream());
     }
 
     @Override
     public List<ModelFactory> abstractions() {
-        return List.copyOf(preferred(ModelFactory.class).values());
+        return modules(ModelFactory.class, installed().stream());
     }
 
-    private synchronized <T> Map<String, T> preferred(Class<T> kind) {
-        Map<String, T> byName = new TreeMap<>();
-        installed.stream()
-                .filter(each -> kind.isInstance(each.module))
-                .forEach(each -> byName.putIfAbsent(each.name, kind.cast(each.module)));
-        return byName;
-    }
-
-    private static Optional<Bundle> bundleOf(Object module) {
-        return Optional.ofNullable(FrameworkUtil.getBundle(module.getClass()));
-    }
-
-    private static String origin(Object module) {
-        return bundleOf(module)
-                .map(bundle -> "bundle " + bundle.getSymbolicName() + " " + bundle.getVersion())
-                .orElse("class " + module.getClass().getName());
+    private static <T> List<T> modules(Class<T> kind, Stream<Installed> from) {
+        return from.map(Installed::module)
+                .filter(kind::isInstance)
+                .map(kind::cast)
+                .toList();
     }
 
     @Override

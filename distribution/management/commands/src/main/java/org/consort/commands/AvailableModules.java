@@ -1,10 +1,17 @@
 package org.consort.commands;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.consort.internal.osgi.Provider;
+import org.consort.internal.osgi.RejectedModules;
 import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -23,7 +30,8 @@ public final class AvailableModules {
     private AvailableModules() {}
 
     /**
-     * Returns the protocol and transport names that a stack change can use, and the bundle that provides each module.
+     * Returns the protocol and transport names that a stack change can use, and the bundle whose version of each module
+     * runs.
      */
     static Map<String, Object> here() {
         List<Object> modules = new ArrayList<>();
@@ -56,7 +64,9 @@ public final class AvailableModules {
             ServiceReference<?>[] found = own == null
                     ? null
                     : own.getBundleContext().getAllServiceReferences(SERVICES.get(KINDS.indexOf(kind)), null);
-            for (ServiceReference<?> each : found == null ? new ServiceReference<?>[0] : found) {
+            for (ServiceReference<?> each : own == null || found == null
+                    ? List.<ServiceReference<?>>of()
+                    : inOrder(own.getBundleContext(), found)) {
                 bundles.computeIfAbsent(
                         String.valueOf(each.getProperty("consort." + kind + propertySuffix)), name -> each.getBundle());
             }
@@ -64,5 +74,20 @@ public final class AvailableModules {
             throw new IllegalStateException("invalid service filter", e);
         }
         return bundles;
+    }
+
+    /** Sorts the services so that the highest version that works comes first. */
+    private static List<ServiceReference<?>> inOrder(BundleContext context, ServiceReference<?>[] found) {
+        Set<ServiceReference<?>> rejected = new HashSet<>();
+        ServiceReference<RejectedModules> service = context.getServiceReference(RejectedModules.class);
+        RejectedModules node = service == null ? null : context.getService(service);
+        if (node != null) {
+            Stream.of(found).filter(node::isRejected).forEach(rejected::add);
+            context.ungetService(service);
+        }
+        return Stream.of(found)
+                .sorted(Comparator.<ServiceReference<?>, Boolean>comparing(rejected::contains)
+                        .thenComparing(each -> Provider.of(each.getBundle()), Provider.PREFERENCE))
+                .toList();
     }
 }

@@ -2,6 +2,7 @@ package org.consort.commands;
 
 import java.net.URL;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,7 +15,10 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Health;
+import org.consort.internal.osgi.Provider;
 import org.consort.monitoring.Inventory;
+import org.osgi.framework.FrameworkUtil;
 
 /** The commands and routes of the core and of all extensions that are valid and free of conflicts. Immutable. */
 public final class Extensions {
@@ -28,7 +32,7 @@ public final class Extensions {
     private static final String CORE = "the core";
 
     private final List<Contribution> accepted = new ArrayList<>();
-    private final List<String> refusals = new ArrayList<>();
+    private final List<Health.Problem> refusals = new ArrayList<>();
     private final Routes routes;
     private final Routes httpRoutes;
     private final CommandCatalogue commands;
@@ -72,6 +76,17 @@ public final class Extensions {
             }
         }
 
+        Provider provider() {
+            return Provider.of(FrameworkUtil.getBundle(extension.getClass()));
+        }
+
+        /** Returns true if this is another version of the other's bundle, and they can't both be used. */
+        boolean isVersionOf(Contribution other) {
+            return provider().name().equals(other.provider().name())
+                    && !provider().equals(other.provider())
+                    && !Collections.disjoint(names(), other.names());
+        }
+
         /**
          * Returns the names of the extension and of its commands, lists and gauges, which must be unique in a node.
          * Routes are checked separately.
@@ -86,25 +101,53 @@ public final class Extensions {
     }
 
     /**
-     * Validates the contributions in the given order.
+     * Validates the contributions. Of several versions of a bundle, the highest one that is valid is used. In a
+     * conflict between different bundles, the one that was installed first wins.
      *
      * @param serverRoutes the routes that only the HTTP server has
      */
     Extensions(List<Contribution> offered, List<Route> serverRoutes) {
-        for (Contribution next : offered) {
+        Map<Integer, String> reasons = new LinkedHashMap<>();
+        List<Contribution> ordered = inOrder(offered);
+        for (int i = 0; i < ordered.size(); i++) {
+            Contribution next = ordered.get(i);
             try {
-                checkNames(next);
-                checkRoutes(next, serverRoutes);
-                accepted.add(next);
+                if (accepted.stream().noneMatch(next::isVersionOf)) {
+                    checkNames(next);
+                    checkRoutes(next, serverRoutes);
+                    accepted.add(next);
+                }
             } catch (IllegalArgumentException e) {
-                refusals.add("extension '" + next.name() + "' ("
-                        + next.extension().getClass().getName() + ") is not used: " + e.getMessage());
+                reasons.put(i, String.valueOf(e.getMessage()));
             }
         }
+        reasons.forEach((index, why) -> refusals.add(refusal(ordered.get(index), why)));
         accepted.sort(Comparator.comparing(Contribution::name));
         this.routes = Routes.CORE.with(all(Contribution::routes));
         this.httpRoutes = routes.with(serverRoutes);
         this.commands = CommandCatalogue.of(lists(), all(Contribution::commands));
+    }
+
+    private static List<Contribution> inOrder(List<Contribution> offered) {
+        Map<String, Long> firstIds = new HashMap<>();
+        offered.forEach(
+                each -> firstIds.merge(each.provider().name(), each.provider().id(), Math::min));
+        return offered.stream()
+                .sorted(Comparator.comparing(
+                        Contribution::provider,
+                        Comparator.comparingLong((Provider provider) -> firstIds.getOrDefault(provider.name(), 0L))
+                                .thenComparing(Provider.PREFERENCE)))
+                .toList();
+    }
+
+    private Health.Problem refusal(Contribution refused, String why) {
+        Provider provider = refused.provider();
+        Optional<Provider> instead = accepted.stream()
+                .map(Contribution::provider)
+                .filter(other -> other.name().equals(provider.name()) && !other.equals(provider))
+                .findFirst();
+        return provider.rejected(
+                owner(refused) + " (" + refused.extension().getClass().getName() + ")", why, instead);
     }
 
     private void checkNames(Contribution next) {
@@ -167,8 +210,8 @@ public final class Extensions {
         return accepted.stream().flatMap(each -> part.apply(each).stream()).toList();
     }
 
-    /** Returns one sentence for each refused extension, which explains why it is not used. */
-    public List<String> refusals() {
+    /** Returns a problem for each refused extension, which names its bundle and explains why it is not used. */
+    public List<Health.Problem> refusals() {
         return List.copyOf(refusals);
     }
 

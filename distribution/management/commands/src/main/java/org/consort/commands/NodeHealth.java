@@ -95,7 +95,7 @@ public final class NodeHealth {
                     .forEach(fault -> found.add(
                             ProblemCode.EXTENSION_NOT_READY.of(group.name(), fault.summary(), fault.detail())));
         }
-        current.refusals().forEach(text -> found.add(ProblemCode.BUNDLE_REJECTED.of("extensions", text)));
+        found.addAll(current.refusals());
         return found;
     }
 

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.internal.NameSuggestions;
@@ -25,8 +26,6 @@ import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.ProblemSource;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
-import org.osgi.framework.Bundle;
-import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -53,7 +52,7 @@ public final class NodeServices {
     private final List<Extensions.Contribution> offered = new ArrayList<>();
     private final List<Runnable> listeners = new ArrayList<>();
     private List<Route> serverRoutes = List.of();
-    private List<String> loggedRefusals = List.of();
+    private List<Health.Problem> loggedRefusals = List.of();
 
     /** Built lazily, because building it earlier would delay the start of the groups. */
     private volatile @Nullable Extensions extensions;
@@ -104,19 +103,7 @@ public final class NodeServices {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     public void addExtension(Extension extension) {
         Extensions.Contribution contribution = Extensions.Contribution.of(extension);
-        update(() -> {
-            offered.add(contribution);
-            offered.sort(Comparator.comparingLong(NodeServices::bundleId));
-        });
-    }
-
-    /**
-     * Returns the ID of the extension's bundle. In a conflict, the bundle that was installed first wins. Unlike the
-     * order of service registration, the order of bundle IDs survives a bundle update.
-     */
-    private static long bundleId(Extensions.Contribution contribution) {
-        Bundle bundle = FrameworkUtil.getBundle(contribution.extension().getClass());
-        return bundle == null ? 0 : bundle.getBundleId();
+        update(() -> offered.add(contribution));
     }
 
     /** Removes an extension. Requests that its handlers are already processing continue. */
@@ -157,8 +144,8 @@ public final class NodeServices {
         try {
             Extensions built = new Extensions(offered, serverRoutes);
             built.refusals().stream()
-                    .filter(text -> !loggedRefusals.contains(text))
-                    .forEach(LOG::error);
+                    .filter(problem -> !loggedRefusals.contains(problem))
+                    .forEach(problem -> LOG.error("{}", problem.message()));
             loggedRefusals = built.refusals();
             extensions = built;
             return built;

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.Health;
 import org.consort.spi.access.Role;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,7 +101,7 @@ class ExtensionsTest {
 
         assertEquals(1, node.extensions().refusals().size());
         assertTrue(
-                node.extensions().refusals().get(0).contains(reason),
+                node.extensions().refusals().get(0).message().contains(reason),
                 node.extensions().refusals()::toString);
         assertEquals(routes, node.extensions().routes().all().size());
         assertEquals(commands, node.extensions().commands().all().size());
@@ -123,7 +124,9 @@ class ExtensionsTest {
         });
         node.addExtension(offer("one", "greet", "/v1/greeting"));
 
-        List<String> refusals = node.extensions().refusals();
+        List<String> refusals = node.extensions().refusals().stream()
+                .map(Health.Problem::message)
+                .toList();
         assertTrue(refusals.get(0).contains("its name is null"), refusals::toString);
         assertTrue(refusals.get(1).contains("com/example/Gone"), refusals::toString);
         assertEquals("one", run(CommandCatalogue.at(endpoint), "greet"));
@@ -133,7 +136,7 @@ class ExtensionsTest {
     void a_command_without_a_route_is_refused() {
         node.addExtension(new Offer("one", offer("one", "greet", "/v1/greeting").commands(), List.of()));
 
-        assertTrue(node.extensions().refusals().get(0).contains("its command 'greet' has no route"));
+        assertTrue(node.extensions().refusals().get(0).message().contains("its command 'greet' has no route"));
     }
 
     @Test

@@ -35,6 +35,9 @@ final class Ending {
     private final Queue<Runnable> closingSteps = new ArrayDeque<>();
     private Optional<ProtocolFailure> protocolFailure = Optional.empty();
 
+    /** Runs only after the failure is in the status, because the switch to another version clears it there. */
+    private volatile Runnable rejectProtocol = () -> {};
+
     Ending(Parts parts, MemberOwner owner) {
         this.parts = parts;
         this.context = parts.context;
@@ -57,6 +60,7 @@ final class Ending {
             default -> asked;
         };
         protocolFailure.ifPresent(context.status()::protocolFailed);
+        rejectProtocol.run();
         String why = end == End.EJECTED ? context.ejection() : because;
         long now = context.now();
         boolean restoring = parts.joiner.isRestoring();
@@ -242,6 +246,7 @@ final class Ending {
             String message = InstalledProtocol.describe(factory) + " has failed";
             protocolFailure =
                     Optional.of(new ProtocolFailure(factory.type(), message, parts.recovery.hasProtocolFailed()));
+            rejectProtocol = () -> context.modules().reject(factory, why);
             context.counters().add(Count.PROTOCOL_FAILURES);
             LOG.error("CONSORT-H119 group={} member={} {}: {}", context.name(), context.self(), message, why);
             // Also ends the member through a task, in case some caller catches the exception.

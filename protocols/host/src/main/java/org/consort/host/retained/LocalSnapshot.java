@@ -266,7 +266,7 @@ public final class LocalSnapshot {
             Spool spool = spools.get(model.name());
             if (spool != null) {
                 try (InputStream in = new BufferedInputStream(spool.open(), BUFFER_BYTES)) {
-                    model.machine().restore(in);
+                    models.restore(model, in);
                 }
                 restored++;
             }
@@ -330,7 +330,7 @@ public final class LocalSnapshot {
     private static void restore(StateMachineLookup models, String name, InputStream state) throws IOException {
         for (StateMachineLookup.Model model : models.all()) {
             if (model.name().equals(name)) {
-                model.machine().restore(state);
+                models.restore(model, state);
             }
         }
     }

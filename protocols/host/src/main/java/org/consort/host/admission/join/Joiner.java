@@ -209,7 +209,10 @@ public final class Joiner {
                 seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
                 seed.get().round = response.roundOrIncarnation();
             }
-            case REFUSED -> seed.get().refuse("refused: " + response.why());
+            case REFUSED -> {
+                context.modules().rejectIfIncompatible(response.why());
+                seed.get().refuse("refused: " + response.why());
+            }
             case RENEW -> {
                 context.notes().noteIncarnation(response.roundOrIncarnation());
                 context.finish(End.MUST_REJOIN, response.why());

@@ -64,8 +64,17 @@ public record ModuleVersion(String name, WireVersion wire) {
     public Optional<String> mismatch(String what, WireVersion others) {
         return wire.understands(others)
                 ? Optional.empty()
-                : Optional.of(what + " '" + name + "' uses wire version " + wire + ", but the group uses " + others
+                : Optional.of(what + mismatchPhrase() + others
                         + ": they are incompatible; install a version that uses wire version " + others.major() + ".x");
+    }
+
+    /** Returns true if the text contains a {@link #mismatch} of this module, which another node may have written. */
+    public boolean isMismatchedIn(String text) {
+        return text.contains(mismatchPhrase());
+    }
+
+    private String mismatchPhrase() {
+        return " '" + name + "' uses wire version " + wire + ", but the group uses ";
     }
 
     /**

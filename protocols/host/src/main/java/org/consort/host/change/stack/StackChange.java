@@ -348,6 +348,9 @@ public final class StackChange implements MembershipListener {
             return epochs.prepare(stack, view, context.now()) ? prepareDisk(stack) : Optional.empty();
         } catch (Exception | Error e) {
             LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be created on this node", context.name(), wanted, e);
+            if (!InstalledProtocol.isRefusal(e)) {
+                context.modules().rejectIfReplaceable(stack.factory(), "it has thrown " + e);
+            }
             return Optional.of(Readiness.refused(InstalledProtocol.describeFailure(stack.factory(), e)));
         }
     }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.context.GroupStatus;
 import org.consort.host.kernel.context.MemberContext;
+import org.consort.host.kernel.log.ModelStandIn;
 import org.consort.host.kernel.membership.Membership;
 import org.consort.host.kernel.models.GroupModels;
 import org.consort.host.kernel.models.ModelSlot;
@@ -51,6 +53,9 @@ public final class BundleUpdates {
     private static final Logger LOG = PlainTextLogger.of(BundleUpdates.class);
 
     private static final long RETRY_NANOS = 100_000_000L;
+
+    /** A few attempts to open a channel may fail while the previous channel is closing. */
+    private static final int CHANNEL_ATTEMPTS = 20;
 
     private enum Layer {
         MODEL,
@@ -98,6 +103,8 @@ public final class BundleUpdates {
      */
     private final Set<String> unlisted = ConcurrentHashMap.newKeySet();
 
+    private final AtomicInteger channelFailures = new AtomicInteger();
+
     /** @param running supplies the current member; empty between two incarnations */
     public BundleUpdates(
             GroupContext groupContext,
@@ -110,6 +117,13 @@ public final class BundleUpdates {
         this.retained = retained;
         this.running = running;
         this.groupContext = groupContext;
+        onRejection(this::reconcile);
+    }
+
+    /** See {@link org.consort.host.ConsortNode#onModuleRejected}. */
+    public void onRejection(Runnable action) {
+        // The action runs later, because a version is often rejected in the middle of an update step.
+        modules.onRejection(() -> groupContext.environment().after(0, action));
     }
 
     /** See {@link org.consort.host.ConsortNode#reconcileModules}. */
@@ -209,6 +223,20 @@ public final class BundleUpdates {
         return true;
     }
 
+    /** Called when a transport has opened the first channel of a member. */
+    public void channelOpened() {
+        channelFailures.set(0);
+    }
+
+    /** Called when a transport could not open the first channel of a member. Rejects it if that keeps happening. */
+    public void channelFailed(String transport, Throwable failure) {
+        if (channelFailures.incrementAndGet() % CHANNEL_ATTEMPTS == 0) {
+            modules.installedTransport(transport)
+                    .filter(any -> isUsable(transport))
+                    .ifPresent(module -> modules.reject(module, "it can't open a channel: " + failure));
+        }
+    }
+
     private synchronized boolean isOverdue(String transport) {
         return modules.isTransportAway(transport) && !limits.containsKey(new Missing(Layer.TRANSPORT, transport));
     }
@@ -229,6 +257,10 @@ public final class BundleUpdates {
         String absent = missingAtStart();
         if (!absent.isEmpty()) {
             begun.finish(End.MUST_REJOIN, absent + " went away");
+        } else if (running.get().stream()
+                .flatMap(member -> member.state().machines().all().stream())
+                .anyMatch(model -> model.machine() instanceof ModelStandIn)) {
+            begun.finish(End.MUST_REJOIN, "a model was replaced while the member started");
         } else {
             running.get().ifPresent(member -> member.models().followInstalled());
         }
@@ -295,13 +327,23 @@ public final class BundleUpdates {
         if (factory == null || slot.flatMap(ModelSlot::model).isPresent()) {
             return inPlace();
         }
-        if (slot.isEmpty() || !slot.get().isEnabled()) {
-            return install(factory);
-        }
-        if (slot.get().hasRejected(factory)) {
+        try {
+            if (slot.filter(ModelSlot::isEnabled).isEmpty()) {
+                // A model that has not started has no state to put at risk, so it may try again.
+                modules.forgetRejection(factory);
+                return install(factory);
+            }
+            return modules.isRejected(factory) ? inPlace() : replace(slot.get(), factory);
+        } catch (RuntimeException | LinkageError e) {
+            ModelBundleUpdates.logIgnored(group(), name, e);
+            modules.reject(factory, "it has thrown " + e);
             return inPlace();
         }
-        if (!slot.get().isCompatibleWith(factory)) {
+    }
+
+    /** Gives the saved state of a model that the group uses to another version. */
+    private CompletableFuture<Boolean> replace(ModelSlot slot, ModelFactory factory) {
+        if (!slot.isCompatibleWith(factory)) {
             LOG.warn(
                     "CONSORT-H607 group={} model={} its new version has a different API type: this node leaves"
                             + " and rejoins",
@@ -310,24 +352,28 @@ public final class BundleUpdates {
             return CompletableFuture.completedFuture(false);
         }
         ModuleVersion next = new ModuleVersion(factory.name(), factory.wire());
-        Optional<String> clash = next.mismatch("model", slot.get().wireVersion())
+        // Until this node has joined, the previous version says nothing about the group's wire version.
+        Optional<String> clash = next.mismatch("model", slot.wireVersion())
+                .filter(any -> status.hasJoined())
                 .or(() -> status.versions().stream()
                         .filter(each -> each.module().equals(next.name()))
                         .findFirst()
                         .flatMap(each -> next.below(each.level())));
         if (clash.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", group(), clash.get());
+            boolean hasFallback = modules.reject(factory, clash.get());
             running.get()
+                    .filter(member -> !hasFallback)
                     .ifPresent(member -> member.context()
                             .execute(() ->
                                     member.context().eject(member.context().self(), clash.get())));
             return inPlace();
         }
-        slot.get().enter(factory);
-        return inMember((member, done) -> member.models().added(slot.get(), done))
+        slot.enter(factory);
+        return inMember((member, done) -> member.models().added(slot, done))
                 .orElseGet(BundleUpdates::inPlace)
                 .thenApply(serves -> {
-                    slot.get().serve();
+                    slot.serve();
                     reportStatus();
                     return serves;
                 });
@@ -347,12 +393,7 @@ public final class BundleUpdates {
             }
             return inPlace();
         }
-        try {
-            models.install(factory);
-        } catch (RuntimeException | LinkageError e) {
-            ModelBundleUpdates.logIgnored(group(), factory.name(), e);
-            return inPlace();
-        }
+        models.install(factory);
         return inMember((member, done) -> {
                     member.models().followInstalled();
                     done.complete(true);
@@ -439,7 +480,13 @@ public final class BundleUpdates {
                 return true;
             });
         }
-        waiting.enter(next);
+        try {
+            waiting.enter(next);
+        } catch (RuntimeException | LinkageError e) {
+            LOG.error("CONSORT-H606 group={} transport={} can't be replaced in place", group(), waiting.name(), e);
+            waiting.leave();
+            return CompletableFuture.completedFuture(modules.reject(next, "it can't open a channel: " + e));
+        }
         updateLimits();
         reportStatus();
         return inPlace();

@@ -162,7 +162,10 @@ public final class ModelBundleUpdates {
             return false;
         }
         logIgnored(context.name(), model, failure);
-        models.slots().stream().filter(slot -> slot.name().equals(model)).forEach(this::postpone);
+        models.slots().stream().filter(slot -> slot.name().equals(model)).forEach(slot -> {
+            reject(slot, "it has thrown " + failure);
+            postpone(slot);
+        });
         return true;
     }
 
@@ -224,6 +227,7 @@ public final class ModelBundleUpdates {
                 }
             } catch (RuntimeException | LinkageError e) {
                 logIgnored(context.name(), slot.name(), e);
+                reject(slot, "it has thrown " + e);
                 discard(slot);
             }
         }
@@ -238,6 +242,13 @@ public final class ModelBundleUpdates {
                 group,
                 model,
                 failure);
+    }
+
+    /** Rejects the version in this slot. Returns true if another version is going to replace it. */
+    private boolean reject(ModelSlot slot, String why) {
+        return slot.factory()
+                .filter(factory -> context.modules().reject(factory, why))
+                .isPresent();
     }
 
     /** Removes a model that has not started. */
@@ -513,9 +524,13 @@ public final class ModelBundleUpdates {
         standIn(update);
         context(update).refuse(Optional.of(update.refusal()), false);
         context(update).close();
-        update.slot.reject(update.refusal());
+        String why = "can't restore what the old one saved: " + failure;
+        boolean hasFallback = reject(update.slot, "the new version " + why);
+        update.slot.leave(update.refusal());
         update.back.ifPresent(back -> back.complete(true));
-        eject(update, "its new version can't restore what the old one saved: " + failure);
+        if (!hasFallback) {
+            eject(update, "its new version " + why);
+        }
     }
 
     private void resume(Update update, StateMachine machine) {

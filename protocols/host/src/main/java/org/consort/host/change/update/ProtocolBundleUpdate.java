@@ -181,8 +181,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
                 .flatMap(wire -> new ModuleVersion(factory.type(), factory.wire()).mismatch("protocol", wire));
         if (clash.isPresent()) {
             LOG.error("CONSORT-H605 group={} {}", context.name(), clash.get());
-            back.complete(true);
-            membership.endUnlessAlone(clash.get());
+            reject(factory, clash.get(), back);
             return;
         }
         try {
@@ -190,9 +189,20 @@ public final class ProtocolBundleUpdate implements MembershipListener {
             transportUpdate.announcePause(0);
             back.complete(true);
         } catch (IllegalArgumentException e) {
-            back.complete(true);
-            membership.endUnlessAlone("the new version of protocol '" + factory.type()
-                    + "' refuses the group's settings: " + e.getMessage());
+            reject(
+                    factory,
+                    "the new version of protocol '" + factory.type() + "' refuses the group's settings: "
+                            + e.getMessage(),
+                    back);
+        }
+    }
+
+    /** Rejects a version that has not started. The stand-in stays for the next version, if one is installed. */
+    private void reject(ProtocolFactory factory, String why, CompletableFuture<Boolean> back) {
+        boolean hasFallback = context.modules().reject(factory, why);
+        back.complete(true);
+        if (!hasFallback) {
+            membership.endUnlessAlone(why);
         }
     }
 

@@ -181,7 +181,7 @@ public final class GroupSnapshot {
                     .filter(candidate -> candidate.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> new IOException(VersionLevels.missingModelReason(name)));
-            model.machine().restore(part);
+            models.restore(model, part);
         });
     }
 

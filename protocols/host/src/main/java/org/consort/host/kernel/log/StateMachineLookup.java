@@ -1,5 +1,7 @@
 package org.consort.host.kernel.log;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -53,6 +55,18 @@ public final class StateMachineLookup {
         }
     }
 
+    /** Learns why the state machines could not take over a state. May be called from any thread. */
+    public interface Faults {
+
+        /** Called when a {@link #check} fails. */
+        default void refused(String why) {}
+
+        /** Called when a state machine has failed to {@link #restore} a state that could be read. */
+        default void restoreFailed(String model, Throwable failure) {}
+    }
+
+    private final Faults faults;
+
     /**
      * All models. The array is copied on write, because a state machine may be added while the transfer executor
      * restores the other state machines.
@@ -63,6 +77,11 @@ public final class StateMachineLookup {
     private volatile Optional<String> missingModel = Optional.empty();
 
     public StateMachineLookup(List<Model> all) {
+        this(all, new Faults() {});
+    }
+
+    public StateMachineLookup(List<Model> all, Faults faults) {
+        this.faults = faults;
         this.byTarget = all.toArray(new Model[0]);
         this.versions = versionsOf(all);
     }
@@ -89,7 +108,22 @@ public final class StateMachineLookup {
         missingModel = levels.all().keySet().stream()
                 .filter(name -> !installed.containsKey(name))
                 .min(Comparator.naturalOrder());
-        return levels.refusal(installed);
+        Optional<String> refusal = levels.refusal(installed);
+        refusal.ifPresent(faults::refused);
+        return refusal;
+    }
+
+    /** Restores the state of one of these models. May be called from any thread. */
+    public void restore(Model model, InputStream state) throws IOException {
+        WatchedInput in = new WatchedInput(state);
+        try {
+            model.machine().restore(in);
+        } catch (IOException | RuntimeException | LinkageError e) {
+            if (!in.hasFailed()) {
+                faults.restoreFailed(model.name(), e);
+            }
+            throw e;
+        }
     }
 
     /**

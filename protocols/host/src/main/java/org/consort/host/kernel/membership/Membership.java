@@ -122,6 +122,9 @@ public final class Membership {
             LOG.error("CONSORT-H123 group={} this node can't join: {}", context.name(), why);
             context.explain(why);
             epochs.dropPrepared();
+            if (!InstalledProtocol.isRefusal(e)) {
+                context.modules().rejectIfReplaceable(stack.factory(), "it has thrown " + e);
+            }
             prepareAgainNanos = context.now() + PREPARE_RETRY_NANOS;
             return false;
         }

@@ -11,8 +11,10 @@ import org.consort.Group;
 import org.consort.host.base.wire.ModuleVersion;
 import org.consort.host.kernel.log.ModelStandIn;
 import org.consort.host.kernel.log.StateMachineLookup;
+import org.consort.host.kernel.modules.GroupModules;
 import org.consort.spi.Settings;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachine;
 import org.consort.spi.model.StateMachineContext;
 
 /**
@@ -25,10 +27,12 @@ public final class GroupModels {
     private final List<ModelSlot> slots = new CopyOnWriteArrayList<>();
     private final Settings settings;
     private final Group group;
+    private final GroupModules modules;
     private volatile Runnable onChange = () -> {};
     private volatile Optional<String> missingModel = Optional.empty();
 
-    private GroupModels(Settings settings, Group group) {
+    private GroupModels(Settings settings, Group group, GroupModules modules) {
+        this.modules = modules;
         this.settings = settings;
         this.group = group;
     }
@@ -38,9 +42,10 @@ public final class GroupModels {
      *
      * @throws IllegalArgumentException if a model refuses its settings
      */
-    public static GroupModels of(List<ModelFactory> factories, Settings settings, Group group) {
-        GroupModels models = new GroupModels(settings, group);
-        factories.forEach(factory -> models.install(factory).setEnabled(true));
+    public static GroupModels of(List<ModelFactory> factories, Settings settings, Group group, GroupModules modules) {
+        GroupModels models = new GroupModels(settings, group, modules);
+        factories.forEach(preferred -> modules.useFirstThatWorks(
+                preferred, factory -> models.install(factory).setEnabled(true)));
         return models;
     }
 
@@ -119,12 +124,13 @@ public final class GroupModels {
     }
 
     /**
-     * Returns the names of the models that are missing while their bundles are updated. No incarnation can start
-     * without them.
+     * Returns the names of the models that are missing while their bundles are updated, or while another version
+     * replaces one that has failed. No incarnation can start without them.
      */
     public List<String> absent() {
         return slots.stream()
-                .filter(slot -> slot.isEnabled() && slot.model().isEmpty())
+                .filter(slot -> slot.isEnabled()
+                        && slot.factory().map(modules::isBeingReplaced).orElse(true))
                 .map(ModelSlot::name)
                 .toList();
     }
@@ -137,14 +143,40 @@ public final class GroupModels {
         List<StateMachineLookup.Model> machines = new ArrayList<>();
         for (ModelSlot slot : slots) {
             StateMachineContext context = contexts.apply(slot.number(), slot.target());
-            slot.model()
-                    .map(model -> model.machine(context))
+            machine(slot, context)
                     .or(() -> slot.isEnabled()
                             ? Optional.of(new ModelStandIn(Optional.empty(), () -> {}))
                             : Optional.empty())
                     .ifPresent(machine -> machines.add(slot.with(machine)));
         }
-        return new StateMachineLookup(machines);
+        return new StateMachineLookup(machines, new StateMachineLookup.Faults() {
+            @Override
+            public void refused(String why) {
+                modules.rejectIfIncompatible(why);
+            }
+
+            @Override
+            public void restoreFailed(String model, Throwable failure) {
+                slot(model).ifPresent(slot -> rejectIfReplaceable(slot, failure));
+            }
+        });
+    }
+
+    private Optional<StateMachine> machine(ModelSlot slot, StateMachineContext context) {
+        try {
+            return slot.model().map(model -> model.machine(context));
+        } catch (RuntimeException | LinkageError e) {
+            if (!rejectIfReplaceable(slot, e)) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private boolean rejectIfReplaceable(ModelSlot slot, Throwable failure) {
+        return slot.factory()
+                .filter(factory -> modules.rejectIfReplaceable(factory, "it has thrown " + failure))
+                .isPresent();
     }
 
     /**

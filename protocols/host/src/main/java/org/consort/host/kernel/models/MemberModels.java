@@ -15,6 +15,7 @@ import org.consort.Outcome;
 import org.consort.host.base.metrics.ModelConditions;
 import org.consort.host.base.runtime.TimerQueue;
 import org.consort.host.base.wire.ModuleVersion;
+import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.LogApplier;
@@ -101,7 +102,14 @@ public final class MemberModels {
             } catch (OutOfMemoryError e) {
                 GroupSnapshot.failOutOfMemory(context);
             } catch (IOException | RuntimeException | Error e) {
-                context.execute(() -> failed.accept(e));
+                context.execute(() -> {
+                    if (models.absent().isEmpty()) {
+                        failed.accept(e);
+                    } else {
+                        // The state is not at fault, and another version of the model gets it.
+                        context.finish(End.MUST_REJOIN, "a model can't restore its state: " + e);
+                    }
+                });
             }
         });
     }

@@ -1,6 +1,5 @@
 package org.consort.host.kernel.models;
 
-import java.lang.ref.WeakReference;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -34,9 +33,6 @@ public final class ModelSlot {
     private final Optional<ModelProxy> proxy;
     private Optional<ModelFactory> factory;
     private Optional<Model> model;
-
-    /** The last version that has failed. The reference is weak, so that its bundle can be unloaded. */
-    private WeakReference<@Nullable ModelFactory> rejected = new WeakReference<>(null);
 
     private Object api;
     private final ConcurrentMap<String, Object> shared = new ConcurrentHashMap<>();
@@ -117,6 +113,11 @@ public final class ModelSlot {
         return proxy.map(ModelProxy::proxy).orElse(api);
     }
 
+    /** Returns the factory of the installed version, or empty while there is none. */
+    public synchronized Optional<ModelFactory> factory() {
+        return factory;
+    }
+
     /** Returns the installed version of the model, or empty while there is none. */
     public synchronized Optional<Model> model() {
         return model;
@@ -148,17 +149,6 @@ public final class ModelSlot {
         model = Optional.empty();
     }
 
-    /** Removes the installed version like {@link #leave}, and records that this version has failed. */
-    public synchronized void reject(Outcome.NotExecuted<?> refusal) {
-        rejected = new WeakReference<>(factory.orElse(null));
-        leave(refusal);
-    }
-
-    /** Returns true if the given version has failed. It then stays unused until its bundle is started again. */
-    public synchronized boolean hasRejected(ModelFactory installed) {
-        return rejected.get() == installed;
-    }
-
     /**
      * Installs a new version of the model. {@link #serve} must be called when its state machine runs.
      *
@@ -167,10 +157,11 @@ public final class ModelSlot {
     public synchronized void enter(ModelFactory next) {
         Model made = next.create(settings, group);
         made.attach(shared);
+        ModelVersion nextVersion = ModelVersion.of(next);
+        proxy.ifPresent(p -> p.enter(made.api()));
         factory = Optional.of(next);
         model = Optional.of(made);
-        version = ModelVersion.of(next);
-        proxy.ifPresent(p -> p.enter(made.api()));
+        version = nextVersion;
     }
 
     /** Directs the users' calls to the new version from now on. */

@@ -1,6 +1,7 @@
 package org.consort.host.kernel.modules;
 
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -8,8 +9,10 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import org.consort.host.base.network.UpdatableTransport;
 import org.consort.host.base.security.GroupSecurity;
+import org.consort.host.base.wire.ModuleVersion;
 import org.consort.spi.WireVersion;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -23,7 +26,7 @@ import org.consort.spi.transport.Transport;
  */
 public final class GroupModules {
 
-    private final ModuleRegistry registry;
+    private final WorkingModules registry;
     private final GroupSecurity security;
     private final Map<String, UpdatableTransport> transports = new TreeMap<>();
 
@@ -36,12 +39,73 @@ public final class GroupModules {
     private final Map<String, WireVersion> givenUp = new TreeMap<>();
     private final List<ModelFactory> ownModels;
 
+    private volatile Runnable onRejection = () -> {};
+
     /** @param ownModels the models that the caller of {@code join} has provided */
-    public GroupModules(ModuleRegistry registry, List<ModelFactory> ownModels, GroupSecurity security) {
+    public GroupModules(WorkingModules registry, List<ModelFactory> ownModels, GroupSecurity security) {
         this.registry = registry;
         this.security = security;
         this.ownModels = new CopyOnWriteArrayList<>(ownModels);
         registry.protocolTypes().forEach(this::adoptProtocol);
+    }
+
+    /**
+     * Sets the action that switches the group to other versions after a {@linkplain #reject rejection}. It may be
+     * called on any thread, and must not block.
+     */
+    public void onRejection(Runnable action) {
+        onRejection = action;
+    }
+
+    /**
+     * Records that a version of a module has failed in this group. It stays rejected until its bundle is started again.
+     *
+     * @return true if another version is going to replace it
+     */
+    public boolean reject(Object module, String why) {
+        boolean isNew = !registry.isRejected(module);
+        registry.reject(module, why);
+        boolean hasFallback = registry.hasFallback(module);
+        // The other version of a transport may be installed, but closed, because it needs the same port.
+        if (isNew && (hasFallback || module instanceof Transport)) {
+            onRejection.run();
+        }
+        return hasFallback;
+    }
+
+    /** Rejects a version only if another one can replace it, and returns true in that case. */
+    public boolean rejectIfReplaceable(Object module, String why) {
+        return registry.hasFallback(module) && reject(module, why);
+    }
+
+    /** Rejects the model or protocol whose wire version this refusal is about, if another version can replace it. */
+    public void rejectIfIncompatible(String refusal) {
+        Map<ModuleVersion, Object> inUse = new LinkedHashMap<>();
+        installedModels().forEach((name, model) -> inUse.put(new ModuleVersion(name, model.wire()), model));
+        registry.protocols().forEach(each -> inUse.putIfAbsent(new ModuleVersion(each.type(), each.wire()), each));
+        inUse.forEach((version, module) -> {
+            if (version.isMismatchedIn(refusal)) {
+                rejectIfReplaceable(module, refusal);
+            }
+        });
+    }
+
+    public void forgetRejection(Object module) {
+        registry.forget(module);
+    }
+
+    public boolean isRejected(Object module) {
+        return registry.isRejected(module);
+    }
+
+    /** Returns true if this version is rejected, and another one can replace it. */
+    public boolean isBeingReplaced(Object module) {
+        return registry.isRejected(module) && registry.hasFallback(module);
+    }
+
+    /** See {@link WorkingModules#useFirstThatWorks}. */
+    public void useFirstThatWorks(ModelFactory preferred, Consumer<ModelFactory> use) {
+        registry.useFirstThatWorks(preferred, use);
     }
 
     /**

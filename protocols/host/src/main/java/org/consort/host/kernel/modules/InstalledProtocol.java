@@ -47,8 +47,12 @@ public final class InstalledProtocol implements ProtocolFactory {
      * Describes why an instance could not be created or {@linkplain EngineProtocol#prepare prepared}, for operators.
      */
     public static String describeFailure(ProtocolFactory factory, Throwable e) {
-        boolean isRefusal = e.getClass() == IOException.class || e.getClass() == IllegalArgumentException.class;
-        return describe(factory) + " can't be created: " + (isRefusal ? e.getMessage() : e);
+        return describe(factory) + " can't be created: " + (isRefusal(e) ? e.getMessage() : e);
+    }
+
+    /** Returns true if a protocol has thrown this because of its settings or its machine, and not because of a bug. */
+    public static boolean isRefusal(Throwable e) {
+        return e.getClass() == IOException.class || e.getClass() == IllegalArgumentException.class;
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
 import org.consort.spi.transport.Transport;
@@ -30,6 +31,16 @@ public interface ModuleRegistry {
 
     /** Returns the transports that are open now, by name. */
     Map<String, Transport> openTransports();
+
+    /** Returns all open transports with the given name, the preferred one first. */
+    default List<Transport> transports(String name) {
+        return Optional.ofNullable(openTransports().get(name)).stream().toList();
+    }
+
+    /** Passes a module to {@code use}. If that throws an exception, a registry may try other versions of the module. */
+    default <T> void useFirstThatWorks(T preferred, Consumer<T> use) {
+        use.accept(preferred);
+    }
 
     /** Returns the protocols that are installed now. Of two protocols with the same type, the first is used. */
     List<ProtocolFactory> protocols();

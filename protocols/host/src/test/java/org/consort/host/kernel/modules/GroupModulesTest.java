@@ -36,7 +36,8 @@ class GroupModulesTest implements ModuleRegistry {
     @ValueSource(booleans = {false, true})
     void group_without_security_refuses_a_reconfigured_transport_whose_port_is_now_exposed(boolean isExposed) {
         SecuritySettings unprotected = SecuritySettings.of(new Settings("group", Map.of()));
-        GroupModules modules = new GroupModules(this, List.of(), GroupSecurity.read("orders", unprotected, () -> {}));
+        GroupModules modules = new GroupModules(
+                new WorkingModules(this), List.of(), GroupSecurity.read("orders", unprotected, () -> {}));
         installed.put("second", new Port("tcp", "a:1", false));
         modules.transport("second").leave();
 
