@@ -10,6 +10,8 @@ import java.lang.ref.SoftReference;
  */
 public final class HeapSensor {
 
+    private static final long CALM_MILLIS = 500;
+
     private final ReferenceQueue<Object> cleared = new ReferenceQueue<>();
 
     private volatile SoftReference<Object> room = new SoftReference<>(new Object(), cleared);
@@ -21,11 +23,20 @@ public final class HeapSensor {
     }
 
     /**
-     * Waits until the heap has been full once more. Only one thread may call this method.
+     * Waits until the heap has been full once more, and has then had room for half a second, so that a repair is
+     * unlikely to fail halfway. Only one thread may call this method.
      *
-     * @return false if the time is up first
+     * @return false if the heap has not been full within this time
      */
-    public boolean awaitFull(long millis) throws InterruptedException {
+    public boolean awaitRecovery(long millis) throws InterruptedException {
+        boolean hasFilled = false;
+        while (awaitFull(hasFilled ? CALM_MILLIS : millis)) {
+            hasFilled = true;
+        }
+        return hasFilled;
+    }
+
+    private boolean awaitFull(long millis) throws InterruptedException {
         if (room.get() != null) {
             cleared.remove(millis);
         }

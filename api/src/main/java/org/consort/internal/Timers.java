@@ -10,9 +10,9 @@ import org.jspecify.annotations.Nullable;
  * Runs delayed and periodic tasks on one daemon thread, which exists only while there are tasks. Thread-safe.
  *
  * <p>It survives a full heap, unlike a {@code ScheduledExecutorService}, which allocates memory to wait, and cancels a
- * periodic task that throws. A task that runs out of memory runs again shortly afterwards, so it must be safe to
- * repeat. A task that schedules its successor does so last. Other failures go to the thread's uncaught exception
- * handler.
+ * periodic task that throws. A task that runs out of memory runs again, shortly afterwards or at its next period, so it
+ * must be safe to repeat. A task that schedules its successor does so last. Other failures go to the thread's uncaught
+ * exception handler.
  */
 public final class Timers implements AutoCloseable {
 
@@ -32,6 +32,7 @@ public final class Timers implements AutoCloseable {
     /** The timer that the thread has taken from the queue, until it is finished or back in the queue. */
     private @Nullable Timer taken;
 
+    /** Creates timers whose thread will have this name. */
     public Timers(String threadName) {
         this.threadName = threadName;
     }
@@ -76,10 +77,13 @@ public final class Timers implements AutoCloseable {
         for (Timer timer = taken == null ? awaitDue() : taken; timer != null; timer = awaitDue()) {
             taken = timer;
             Runnable task = timer.task;
-            if (task != null && !run(task)) {
-                enqueue(timer, FullHeap.PAUSE_NANOS);
-            } else if (task != null && timer.periodNanos > 0) {
-                enqueue(timer, alignedPause(timer.periodNanos));
+            if (task != null) {
+                boolean hadMemory = run(task);
+                if (timer.periodNanos > 0) {
+                    enqueue(timer, alignedPause(timer.periodNanos));
+                } else if (!hadMemory) {
+                    enqueue(timer, FullHeap.PAUSE_NANOS);
+                }
             }
             taken = null;
         }
@@ -127,6 +131,7 @@ public final class Timers implements AutoCloseable {
         return thread == null;
     }
 
+    /** Returns true once {@link #close} has been called. */
     public boolean isClosed() {
         return isClosed;
     }

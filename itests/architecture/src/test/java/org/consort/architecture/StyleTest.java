@@ -60,7 +60,8 @@ class StyleTest {
                 Module::mainSources);
 
         assertFalse(others.isEmpty());
-        assertEquals(List.of(), Sources.monitors(others));
+        // A lock allocates memory to wait, and the timers must wait while the heap is full.
+        assertEquals(List.of("api/src/main/java/org/consort/internal/Timers.java"), Sources.monitors(others));
     }
 
     @Test

@@ -1,6 +1,6 @@
 package org.consort.containers;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.URI;
@@ -114,9 +114,9 @@ class FullHeapTest extends ContainerFixture {
             Await.elapse(Duration.ofMillis(100));
         }
         String health = get("/health/healthy");
-        assertFalse(
-                health.startsWith("200"),
-                () -> "seed " + seed + ": the node is healthy, but does not work: " + get(GROUP + "/security")
+        assertTrue(
+                health.startsWith("503"),
+                () -> "seed " + seed + ": the node neither works nor says so: " + health + get(GROUP + "/security")
                         + get(GROUP + "/stack") + send(message()) + home.log());
         return health;
     }
@@ -148,7 +148,7 @@ class FullHeapTest extends ContainerFixture {
                 .timeout(Duration.ofSeconds(5));
     }
 
-    /** Returns the status and the body. A probe that gets no answer has failed too. */
+    /** Returns the status and the body. */
     private String send(HttpRequest request) {
         return client.sendAsync(request, HttpResponse.BodyHandlers.ofString())
                 .handle((response, failure) ->

@@ -40,9 +40,6 @@ public final class FailedParts implements ProblemSource {
     private static final Logger LOG = PlainTextLogger.of(FailedParts.class);
     private static final long POLL_MILLIS = 5_000;
 
-    /** How long the heap must have had room before a repair, which could otherwise fail halfway. */
-    private static final long CALM_MILLIS = 500;
-
     private static final int MAX_RETRY_INTERVAL = 64;
 
     private final ServiceComponentRuntime components;
@@ -81,13 +78,12 @@ public final class FailedParts implements ProblemSource {
 
     private void run() {
         try {
-            boolean wasJustFull = heap.hasBeenFull();
             while (!stopped) {
-                wasJustFull = heap.awaitFull(wasJustFull ? CALM_MILLIS : POLL_MILLIS);
-                if (!wasJustFull && !stopped) {
-                    if (heap.hasBeenFull()) {
-                        felix.repair();
-                    }
+                heap.awaitRecovery(POLL_MILLIS);
+                if (heap.hasBeenFull() && !stopped) {
+                    felix.repair();
+                }
+                if (!stopped) {
                     check();
                 }
             }

@@ -18,8 +18,10 @@ final class ConnectorSetup implements ConnectorFactory {
 
     private final ConnectionLimit limit;
     private final HttpListener listener;
+    private final ConnectorRepair repair;
 
-    ConnectorSetup(ConnectionLimit limit, HttpListener listener) {
+    ConnectorSetup(ConnectionLimit limit, HttpListener listener, ConnectorRepair repair) {
+        this.repair = repair;
         this.limit = limit;
         this.listener = listener;
     }
@@ -41,6 +43,7 @@ final class ConnectorSetup implements ConnectorFactory {
         LifeCycle.stop(connector);
         listener.starting(connector);
         connector.addConnectionFactory(new LockingConnectionFactory(http));
+        repair.watch(connector);
         return connector;
     }
 }

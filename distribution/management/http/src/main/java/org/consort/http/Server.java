@@ -13,6 +13,7 @@ import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
 import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
+import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -45,6 +46,7 @@ public final class Server {
     private final ApiServlet servlet;
     private final BundleContext bundles;
     private final HttpListener listener;
+    private final ConnectorRepair repair = new ConnectorRepair();
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
     /**
@@ -94,7 +96,7 @@ public final class Server {
     public void open() throws IOException {
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
         registrations.add(bundles.registerService(
-                ConnectorFactory.class, new ConnectorSetup(connections, listener), new Hashtable<>()));
+                ConnectorFactory.class, new ConnectorSetup(connections, listener, repair), new Hashtable<>()));
         registrations.add(bundles.registerService(
                 LongSupplier.class, audit, new Hashtable<>(Map.of("consort.counter", "http.denied"))));
         registrations.add(bundles.registerService(
@@ -105,8 +107,10 @@ public final class Server {
                         "/",
                         "osgi.http.whiteboard.servlet.asyncSupported",
                         true))));
+        registrations.add(bundles.registerService(ProblemSource.class, repair, new Hashtable<>()));
         try {
             listener.open();
+            repair.start();
         } catch (IOException | RuntimeException e) {
             // If activation fails, close() is never called, and the services registered here would take precedence over
             // those of the next instance.
@@ -118,6 +122,7 @@ public final class Server {
     /** Closes the server, and then unregisters the services that the server used. */
     @Deactivate
     public void close() throws IOException {
+        repair.close();
         try {
             servlet.close();
             listener.close();

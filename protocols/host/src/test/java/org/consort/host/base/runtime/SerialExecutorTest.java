@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,20 @@ class SerialExecutorTest {
         drain();
 
         assertEquals(List.of(1, "serial", 2), seen);
+    }
+
+    @Test
+    void tasks_whose_thread_was_lost_get_another_one_when_the_executor_resumes() throws Exception {
+        executor.execute(() -> seen.add(1));
+        drains.clear();
+
+        Awaitility.await().until(() -> {
+            executor.resume();
+            return !drains.isEmpty();
+        });
+        drain();
+
+        assertEquals(List.of(1), seen);
     }
 
     @Test
