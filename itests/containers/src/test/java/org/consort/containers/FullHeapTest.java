@@ -94,6 +94,10 @@ class FullHeapTest extends ContainerFixture {
         switch (random.nextInt(4)) {
             case 0 -> edit(home, 2 * seed - 1);
             case 1 -> client.sendAsync(message(), HttpResponse.BodyHandlers.discarding());
+            // Like a probe of Kubernetes, this request opens a connection.
+            case 2 ->
+                HttpClient.newHttpClient()
+                        .sendAsync(request("/health/live").build(), HttpResponse.BodyHandlers.discarding());
             default -> {}
         }
         Await.until("a heap with room", () -> !Files.exists(order), home::log);

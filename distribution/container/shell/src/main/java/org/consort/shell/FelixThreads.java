@@ -44,7 +44,7 @@ final class FelixThreads {
             return;
         }
         restart = Optional.of("is being restarted");
-        LOG.warn("CONSORT-H740 File Install is restarted, because a full heap has ended its threads");
+        LOG.warn("File Install is restarted, because a full heap has ended its threads");
         try {
             bundle.get().stop(Bundle.STOP_TRANSIENT);
             bundle.get().start(Bundle.START_TRANSIENT);
