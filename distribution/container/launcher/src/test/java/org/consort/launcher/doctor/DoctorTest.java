@@ -1,6 +1,7 @@
 package org.consort.launcher.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -58,9 +59,13 @@ class DoctorTest {
     }
 
     private String member(String name, long startedMillis, Map<String, String> group) {
+        return member(name, startedMillis, group, Map.of("port", "0"));
+    }
+
+    private String member(String name, long startedMillis, Map<String, String> group, Map<String, String> port) {
         TransportFactory tcp =
                 ServiceLoader.load(TransportFactory.class).findFirst().orElseThrow();
-        Transport transport = tcp.open(new Settings("transport tcp", Map.of("port", "0")));
+        Transport transport = tcp.open(new Settings("transport tcp", port));
         open.add(transport);
         SeedProbe.Protected request =
                 SeedProbe.request(CheckedNode.Group.of("", group), new MemberId(name, startedMillis << 16));
@@ -286,6 +291,31 @@ class DoctorTest {
         node(freeAddress(), a);
 
         assertFinds("denies this node access", "same 'security'");
+    }
+
+    @Test
+    void names_an_expired_certificate_instead_of_blaming_the_secrets() throws Exception {
+        Path password = Files.writeString(Files.createTempFile(home, "password", ""), "changeit");
+        String keys = home.resolve("keys.p12").toString();
+        List<String> keytool = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "keytool").toString()));
+        keytool.addAll(
+                List.of("-genkeypair -keyalg EC -dname CN=a -ext san=dns:d -startdate -2d -validity 1".split(" ", -1)));
+        keytool.addAll(List.of("-keystore", keys, "-storepass", "changeit"));
+        assertEquals(0, new ProcessBuilder(keytool).start().waitFor());
+        Map<String, String> tls =
+                Map.of("port", "0", "tls.keystore", keys, "tls.truststore", keys, "tls.password", password.toString());
+        node(freeAddress(), member("a", System.currentTimeMillis(), Map.of("name", "main"), tls));
+        Path port = home.resolve("etc/org.consort.transport.tcp-main.cfg");
+        Files.writeString(
+                port,
+                Files.readString(port) + "tls.keystore = keys.p12\ntls.truststore = keys.p12\ntls.password = "
+                        + password + "\n");
+
+        String found = findings();
+
+        assertTrue(found.contains(keys + " expired at") && found.contains("no TLS connection"), found);
+        assertFalse(found.contains("secret"), found);
     }
 
     @Test
