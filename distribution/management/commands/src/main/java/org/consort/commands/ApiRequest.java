@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 import org.consort.Force;
 import org.consort.Group;
 import org.consort.ProtocolStack;
+import org.consort.Provisional;
 import org.consort.SecurityLevel;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
@@ -40,6 +41,8 @@ public final class ApiRequest {
      */
     private @Nullable Group group;
 
+    private @Nullable JsonFields fields;
+
     /** Checks the request. Throws a {@link Problem} if the caller may not use the route. */
     public ApiRequest(Caller caller, Routes.Found found, @Nullable String query, byte[] body, NodeServices node) {
         this.caller = caller;
@@ -53,6 +56,12 @@ public final class ApiRequest {
         if (route.isLocalOnly()) {
             requireLocalCaller();
         }
+    }
+
+    /** The memory for the parsed JSON of all requests: see {@code docs/operations/memory-budget.md}. */
+    @Provisional
+    public static int parsedLimitBytes() {
+        return (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
     }
 
     /** The services of this node. */
@@ -189,7 +198,35 @@ public final class ApiRequest {
 
     /** The body: a JSON object with the route's fields. A missing body counts as an empty object. */
     public JsonFields fields() {
-        return new JsonFields("", body.length == 0 ? Map.of() : Json.readObject(body), route.fields());
+        if (fields == null) {
+            fields = new JsonFields("", body.length == 0 ? Map.of() : Json.readObject(admitJson(body)), route.fields());
+        }
+        return fields;
+    }
+
+    /**
+     * Reserves the memory that a text takes when it is parsed as JSON, and returns the text.
+     *
+     * @throws Problem if there is no room, or never will be
+     */
+    @Provisional
+    public byte[] admitJson(byte[] text) {
+        long bytes = Json.heapBytes(text);
+        if (bytes > parsedLimitBytes()) {
+            throw new Problem(
+                    Problem.TOO_LARGE,
+                    "too-large",
+                    "the JSON has too many values: it would take " + bytes
+                            + " bytes of memory, and this node's heap allows " + parsedLimitBytes()
+                            + ". Split the request, or give the node a larger heap");
+        } else if (!caller.holdParsed((int) bytes)) {
+            throw new Problem(
+                            Problem.UNAVAILABLE,
+                            "busy",
+                            "other requests have used up the memory for JSON: try again later")
+                    .later();
+        }
+        return text;
     }
 
     /** The bytes of the body. */

@@ -34,6 +34,14 @@ public interface Caller {
     /** Returns the body of an {@link Route.Load#UPLOAD} as a stream. The handler must limit how much it reads. */
     InputStream input() throws IOException;
 
+    /**
+     * Reserves memory for parsed JSON until the request ends. Returns false if other requests have taken it. The
+     * default is for callers of which there are only a few at a time.
+     */
+    default boolean holdParsed(int bytes) {
+        return true;
+    }
+
     /** Returns the timeout of the request. */
     Duration timeout();
 

@@ -28,6 +28,10 @@ public final class Json {
     private static final int LONGEST_NUMBER = 64;
     private static final int LONGEST_NAME = 256;
 
+    private static final int OBJECT_HEAP_BYTES = 160;
+    private static final int FIELD_HEAP_BYTES = 96;
+    private static final int VALUE_HEAP_BYTES = 56;
+
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEEPEST)
@@ -131,7 +135,37 @@ public final class Json {
         }
     }
 
+    /**
+     * Returns at most how much memory the text takes when it is parsed. That can be 70 times its length, so it has to
+     * be known before a parser allocates anything.
+     */
+    static long heapBytes(byte[] text) {
+        long bytes = 2L * text.length;
+        boolean isInString = false;
+        for (int i = 0; i < text.length; i++) {
+            if (text[i] == '"') {
+                isInString = !isInString;
+            } else if (isInString) {
+                i += text[i] == '\\' ? 1 : 0;
+            } else {
+                bytes += switch (text[i]) {
+                    case '{', '[' -> OBJECT_HEAP_BYTES;
+                    case ':' -> FIELD_HEAP_BYTES;
+                    case ',' -> VALUE_HEAP_BYTES;
+                    default -> 0;
+                };
+            }
+        }
+        return bytes;
+    }
+
     private static Object read(byte[] text, boolean isExact) {
+        // Jackson would detect UTF-16 and UTF-32 by their zero bytes, which heapBytes could not measure.
+        for (int i = 0; i < Math.min(text.length, Integer.BYTES); i++) {
+            if (text[i] == 0) {
+                throw Problem.bad("not-json", "the request body is not valid JSON: it must be UTF-8");
+            }
+        }
         try (JsonParser parser = FACTORY.createParser(text)) {
             JsonToken first = parser.nextToken();
             if (first == null || !isExact && first != JsonToken.START_OBJECT) {

@@ -126,7 +126,8 @@ final class ServiceHandlers {
 
     private static ApiResponse call(ApiRequest request) {
         String id = request.query().text("id").orElseGet(() -> UUID.randomUUID().toString());
-        Object arguments = request.bytes().length == 0 ? List.of() : Json.readExactly(request.bytes());
+        Object arguments =
+                request.bytes().length == 0 ? List.of() : Json.readExactly(request.admitJson(request.bytes()));
         JsonCall call = request.call(() -> new JsonCall(
                 request.variable("service"),
                 URLDecoder.decode(request.variable("method"), StandardCharsets.UTF_8),

@@ -61,6 +61,8 @@ final class ApiServlet extends HttpServlet {
             return;
         }
         exchanges.begin();
+        BodyMemory parsed = exchanges.parsedMemoryOf(request);
+        boolean isAsync = false;
         try {
             Routes.Found found = routes().find(request.getMethod(), request.getRequestURI());
             if (streams.isFor(found.route(), request)) {
@@ -68,6 +70,7 @@ final class ApiServlet extends HttpServlet {
                 streams.serve(asked, request, response);
             } else if (needsBody(found.route()) && BodyReader.hasBody(request)) {
                 Exchange exchange = exchanges.begin(request, response);
+                isAsync = true;
                 BodyReader.read(exchange, request, bounds)
                         .thenApply(body -> answer(request, found, body))
                         .exceptionally(failure -> Problem.of(failure).response())
@@ -88,6 +91,9 @@ final class ApiServlet extends HttpServlet {
             Thread.currentThread().interrupt();
             BodyWriter.send(stopping(), response);
         } finally {
+            if (!isAsync) {
+                parsed.release();
+            }
             exchanges.end();
         }
     }
@@ -166,7 +172,12 @@ final class ApiServlet extends HttpServlet {
      * @throws Problem if the client may not use the route
      */
     ApiRequest check(HttpServletRequest request, Routes.Found found, byte[] body) {
-        Caller caller = new HttpCaller(request, Duration.ofMillis(bounds.timeoutMillis()), audit, exchanges);
+        Caller caller = new HttpCaller(
+                request,
+                Duration.ofMillis(bounds.timeoutMillis()),
+                audit,
+                exchanges,
+                exchanges.parsedMemoryOf(request));
         return new ApiRequest(caller, found, request.getQueryString(), body, node);
     }
 

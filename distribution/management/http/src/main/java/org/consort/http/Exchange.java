@@ -36,6 +36,7 @@ final class Exchange {
     private final boolean isRead;
     private final BodyMemory requestMemory;
     private final BodyMemory responseMemory;
+    private final BodyMemory parsedMemory;
     private final AtomicBoolean ended = new AtomicBoolean();
 
     /** See {@link Exchanges#begin}. */
@@ -47,6 +48,7 @@ final class Exchange {
         this.isRead = List.of("GET", "HEAD").contains(((HttpServletRequest) async.getRequest()).getMethod());
         this.requestMemory = new BodyMemory(all.requestMemory);
         this.responseMemory = new BodyMemory(all.responseMemory);
+        this.parsedMemory = all.parsedMemoryOf(async.getRequest());
     }
 
     /**
@@ -67,6 +69,7 @@ final class Exchange {
         if (ended.compareAndSet(false, true)) {
             requestMemory.release();
             responseMemory.release();
+            parsedMemory.release();
             async.complete();
             all.end();
         }

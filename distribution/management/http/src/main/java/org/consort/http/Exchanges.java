@@ -1,6 +1,7 @@
 package org.consort.http;
 
 import jakarta.servlet.AsyncContext;
+import jakarta.servlet.ServletRequest;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.consort.commands.ApiRequest;
 
 /**
  * Tracks all requests that the server is processing. Limits the memory for their bodies, and lets the requests finish
@@ -18,6 +20,7 @@ import java.util.concurrent.TimeoutException;
 final class Exchanges {
 
     private static final long FLUSH_MILLIS = 500;
+    private static final String PARSED = "org.consort.http.parsed";
 
     /** The memory pool for all request bodies, with one permit per byte. */
     final Semaphore requestMemory = memory(2);
@@ -27,6 +30,9 @@ final class Exchanges {
      * can't block responses.
      */
     final Semaphore responseMemory = memory(4);
+
+    /** The memory pool for the parsed JSON of all requests. */
+    private final Semaphore parsedMemory = new Semaphore(ApiRequest.parsedLimitBytes());
 
     private final Semaphore idle = new Semaphore(Integer.MAX_VALUE);
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
@@ -45,6 +51,16 @@ final class Exchanges {
         async.setTimeout(0);
         begin();
         return new Exchange(async, this);
+    }
+
+    /** Returns the account for a request's parsed JSON. */
+    BodyMemory parsedMemoryOf(ServletRequest request) {
+        if (request.getAttribute(PARSED) instanceof BodyMemory known) {
+            return known;
+        }
+        BodyMemory memory = new BodyMemory(parsedMemory);
+        request.setAttribute(PARSED, memory);
+        return memory;
     }
 
     /** Marks the server as busy until the matching call of {@link #end}. */

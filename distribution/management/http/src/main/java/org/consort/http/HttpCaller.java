@@ -11,8 +11,9 @@ import org.consort.commands.Caller;
 import org.consort.internal.ClientConnection;
 import org.consort.spi.access.Role;
 
-/** A client whose request has passed the {@link AccessFilter}. */
-record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Exchanges exchanges) implements Caller {
+/** A client whose request has passed the {@link AccessFilter}. Its JSON counts against {@code parsed}. */
+record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Exchanges exchanges, BodyMemory parsed)
+        implements Caller {
 
     /**
      * Returns the connection on which a request has arrived. The server does not read from it while it processes the
@@ -53,6 +54,11 @@ record HttpCaller(HttpServletRequest request, Duration timeout, AuditLog log, Ex
     @Override
     public void audit(String what) {
         log.began(request, what);
+    }
+
+    @Override
+    public boolean holdParsed(int bytes) {
+        return parsed.hold(bytes);
     }
 
     @Override

@@ -11,6 +11,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import org.consort.commands.ApiRequest;
 import org.consort.commands.ApiResponse;
 import org.junit.jupiter.api.Test;
 
@@ -79,6 +80,18 @@ class ExchangeTest {
         assertEquals(200, respond("GET", LARGE));
         slow.end();
         assertTrue(begin("POST").hold(LARGE));
+    }
+
+    @Test
+    void memory_for_parsed_json_is_shared_by_the_requests_until_they_release_it() {
+        BodyMemory first = all.parsedMemoryOf(stub(HttpServletRequest.class, Map.of()));
+        BodyMemory second = all.parsedMemoryOf(stub(HttpServletRequest.class, Map.of()));
+        assertTrue(first.hold(BodyMemory.FREE_BYTES));
+        assertTrue(first.hold(ApiRequest.parsedLimitBytes()));
+
+        assertFalse(second.hold(LARGE));
+        first.release();
+        assertTrue(second.hold(LARGE));
     }
 
     @Test

@@ -55,7 +55,12 @@ class StoppingTest {
                 new Class<?>[] {HttpServletRequest.class},
                 (self, method, arguments) -> null);
         return new ApiRequest(
-                new HttpCaller((HttpServletRequest) request, Duration.ofSeconds(30), new AuditLog(), exchanges),
+                new HttpCaller(
+                        (HttpServletRequest) request,
+                        Duration.ofSeconds(30),
+                        new AuditLog(),
+                        exchanges,
+                        exchanges.parsedMemoryOf((HttpServletRequest) request)),
                 node.extensions().routes().find("POST", "/v1/groups/test/messages"),
                 null,
                 new byte[0],

@@ -220,8 +220,8 @@ final class JobHandlers {
             }
             line.write(next);
         }
-        JobSpec spec = request.call(
-                () -> JobOrder.spec(new JsonFields("", Json.readObject(line.toByteArray()), List.of(JobOrder.FIELDS))));
+        JobSpec spec = request.call(() -> JobOrder.spec(
+                new JsonFields("", Json.readObject(request.admitJson(line.toByteArray())), List.of(JobOrder.FIELDS))));
         request.caller().audit("job=" + spec.id());
         try {
             return facts(transfer(() -> request.call(() -> scheduler.submit(spec, body)), () -> progress.accept("")));
