@@ -676,13 +676,15 @@ final class HostedGroup
 
     @Override
     public CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level) {
-        return submit(Entries.MESSAGE_TARGET, payload, level);
+        CompletableFuture<Receipt> future = trySubmit(payload, level);
+        return future.isCompletedExceptionally()
+                ? refusals.handle(future, RefusalPolicy.NO_TIMEOUT, unlimited -> trySubmit(payload, level))
+                : future;
     }
 
     @Override
     public CompletableFuture<Receipt> submit(ByteBuffer payload, String id) {
-        CompletableFuture<Receipt> future =
-                submit(Entries.ONCE_TARGET, Entries.once(Message.checkId(id), payload), Delivery.ATOMIC);
+        CompletableFuture<Receipt> future = waitForRoom(() -> trySubmit(payload, id));
         // A reused ID is a mistake that a caller who ignores the future would never notice.
         future.handle((receipt, thrown) -> {
             if (thrown instanceof NotExecutedException refusal && refusal.reason() == Outcome.Reason.REFUSED) {
@@ -693,19 +695,22 @@ final class HostedGroup
         return future;
     }
 
-    private CompletableFuture<Receipt> submit(int target, ByteBuffer payload, Delivery level) {
-        CompletableFuture<Receipt> future = trySubmit(target, payload, level);
-        return future.isCompletedExceptionally()
-                ? refusals.handle(future, RefusalPolicy.NO_TIMEOUT, unlimited -> trySubmit(target, payload, level))
-                : future;
-    }
-
     @Override
-    public CompletableFuture<Receipt> trySubmit(int target, ByteBuffer payload, Delivery level) {
+    public CompletableFuture<Receipt> trySubmit(ByteBuffer payload, String id) {
+        Message.checkId(id);
+        Objects.requireNonNull(payload, "payload");
         LocalMember to = local;
         return to == null || !status.hasJoined()
                 ? ValueFuture.failed(notAMember())
-                : to.submissions().submitMessage(target, payload, level);
+                : to.submissions().submitOnce(id, payload);
+    }
+
+    @Override
+    public CompletableFuture<Receipt> trySubmit(ByteBuffer payload, Delivery level) {
+        LocalMember to = local;
+        return to == null || !status.hasJoined()
+                ? ValueFuture.failed(notAMember())
+                : to.submissions().submitMessage(Entries.MESSAGE_TARGET, payload, level);
     }
 
     @Override

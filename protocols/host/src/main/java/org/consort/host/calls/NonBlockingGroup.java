@@ -13,7 +13,6 @@ import org.consort.GroupAdmin;
 import org.consort.GroupListener;
 import org.consort.GroupSpi;
 import org.consort.MemberId;
-import org.consort.Message;
 import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.ProtocolStack;
@@ -29,7 +28,9 @@ public final class NonBlockingGroup implements Group, GroupSpi {
     /** The calls of a group in the form that never waits for room. */
     public interface Calls {
         /** @param target see {@link Entries#MESSAGE} */
-        CompletableFuture<Receipt> trySubmit(int target, ByteBuffer payload, Delivery level);
+        CompletableFuture<Receipt> trySubmit(ByteBuffer payload, Delivery level);
+
+        CompletableFuture<Receipt> trySubmit(ByteBuffer payload, String id);
 
         CompletableFuture<Receipt> tryReadPoint();
 
@@ -53,12 +54,12 @@ public final class NonBlockingGroup implements Group, GroupSpi {
 
     @Override
     public CompletableFuture<Receipt> submit(ByteBuffer payload, Delivery level) {
-        return calls.trySubmit(Entries.MESSAGE_TARGET, payload, level);
+        return calls.trySubmit(payload, level);
     }
 
     @Override
     public CompletableFuture<Receipt> submit(ByteBuffer payload, String id) {
-        return calls.trySubmit(Entries.ONCE_TARGET, Entries.once(Message.checkId(id), payload), Delivery.ATOMIC);
+        return calls.trySubmit(payload, id);
     }
 
     @Override

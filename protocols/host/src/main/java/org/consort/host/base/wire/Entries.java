@@ -139,6 +139,11 @@ public final class Entries {
         return length << Integer.SIZE | crc.getValue();
     }
 
+    /** Returns the length of what {@link #once} returns. */
+    public static long onceLength(String id, ByteBuffer message) {
+        return 1L + id.length() + message.remaining();
+    }
+
     /** Returns a copy of the message with its ID prepended, in the format for {@link #ONCE_TARGET}. */
     public static ByteBuffer once(String id, ByteBuffer message) {
         byte[] name = id.getBytes(StandardCharsets.US_ASCII);

@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.consort.Delivery;
 import org.consort.Outcome;
 import org.consort.Outcome.Reason;
@@ -36,6 +37,11 @@ public final class SubmissionQueue {
     private static final long MODEL_ENTRY_BYTES = 22 << 20;
 
     private static final int BURST_BLOCKS = 128;
+
+    /** The memory of the futures that wait for one submission. For a small one, it is far more than its payload. */
+    private static final int FUTURES_BYTES = 256;
+
+    private static final int MIN_PENDING = 16_384;
 
     /**
      * The block size that is assumed until the protocol has reported one. It is small, because the links may be slow.
@@ -124,12 +130,36 @@ public final class SubmissionQueue {
         return submit(new Submission.OfReceipt(beforeWaiting), target, payload, level);
     }
 
+    /** Like {@link #submitMessage}, for a message with an ID. A large one is copied only if there is room for it. */
+    public CompletableFuture<Receipt> submitOnce(String id, ByteBuffer payload) {
+        long length = Entries.onceLength(id, payload);
+        if (length <= Fragmenter.WHOLE_LIMIT_BYTES) {
+            return submitMessage(Entries.ONCE_TARGET, Entries.once(id, payload), Delivery.ATOMIC);
+        }
+        Submission.OfReceipt future = new Submission.OfReceipt(beforeWaiting);
+        Outcome.Failure<?> failure = length > largeLimitBytes
+                ? tooLarge(length)
+                : addLarge(
+                        future,
+                        (int) length,
+                        () -> cut(Entries.ONCE_TARGET, Entries.once(id, payload)),
+                        Delivery.ATOMIC);
+        if (failure != null) {
+            future.fail(failure);
+        }
+        return future;
+    }
+
+    private Outcome.Failure<?> tooLarge(long length) {
+        return new Outcome.NotExecuted<>(
+                Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
+    }
+
     private <T> CompletableFuture<T> submit(Submission<T> future, int target, ByteBuffer payload, Delivery level) {
         int length = payload.remaining();
         Outcome.Failure<?> failure;
         if (length > largeLimitBytes) {
-            failure = new Outcome.NotExecuted<>(
-                    Reason.TOO_LARGE, length + " bytes are more than message.limit.bytes=" + largeLimitBytes);
+            failure = tooLarge(length);
         } else if (level == Delivery.RELIABLE && length > Fragmenter.NEVER_CUT_BYTES) {
             // A RELIABLE message can't be fragmented. A joiner would lack the fragments from before its view, because
             // they are not part of the replicated state.
@@ -138,7 +168,7 @@ public final class SubmissionQueue {
                     "a RELIABLE message may have " + Fragmenter.NEVER_CUT_BYTES + " bytes, but this one has " + length
                             + ": submit it as ATOMIC, or split it");
         } else if (length > Fragmenter.WHOLE_LIMIT_BYTES) {
-            failure = addLarge(future, target, payload, level);
+            failure = addLarge(future, length, () -> cut(target, payload), level);
         } else {
             failure = add(future, target, payload, level);
         }
@@ -162,7 +192,9 @@ public final class SubmissionQueue {
             int length = payload.remaining()
                     + (isCut ? Fragmenter.count(payload, partBytes) * Fragmenter.OVERHEAD_BYTES : Entries.HEADER);
             boolean mayUseSpare = future instanceof Submission.OfOutcome;
-            if (isOverLimit(builder, future, length) || !builder.reserve(length, mayUseSpare)) {
+            if (isOverLimit(builder, future, length)
+                    || hasTooManyFutures(builder, future)
+                    || !builder.reserve(length, mayUseSpare)) {
                 return busy();
             }
             long now = builder.beginsBlock() ? clock.getAsLong() : 0;
@@ -184,14 +216,19 @@ public final class SubmissionQueue {
     }
 
     private Outcome.@Nullable Failure<?> addLarge(
-            Submission<?> future, int target, ByteBuffer payload, Delivery level) {
-        int length = payload.remaining();
+            Submission<?> future, int length, Supplier<Slab[]> copy, Delivery level) {
         Outcome.Failure<?> failure = reserveLarge(future, level, length);
         if (failure != null) {
             return failure;
         }
         // The payload is copied outside the lock, because the group's thread must not wait while megabytes are copied.
-        Slab[] slabs = cut(target, payload);
+        Slab[] slabs;
+        try {
+            slabs = copy.get();
+        } catch (Exception | Error e) {
+            largeDone(length);
+            throw e;
+        }
         // The memory is accounted through a separate future, because cancelling the caller's future frees no memory.
         Submission.OfOutcome own = future.relay();
         own.thenRun(() -> largeDone(length));
@@ -252,6 +289,14 @@ public final class SubmissionQueue {
                 && builder.limit.refuses(length, builder.waitingBytes(), (long) BURST_BLOCKS * blockBytes, clock);
     }
 
+    /** Returns true if the futures fill their share. Models may go further, so that messages can't crowd them out. */
+    private boolean hasTooManyFutures(BlockBuilder builder, Submission<?> future) {
+        long pending = builder.outcomes.span() / (future instanceof Submission.OfOutcome ? 2 : 1);
+        return pending >= MIN_PENDING
+                && future.kind() == Entries.MESSAGE
+                && pending >= largeBudget.getAsLong() / FUTURES_BYTES;
+    }
+
     /** Sets the size of the blocks that the protocol wants now. */
     public void blockBytes(int bytes) {
         if (bytes != blockBytes) {
@@ -260,12 +305,7 @@ public final class SubmissionQueue {
     }
 
     private Slab[] cut(int target, ByteBuffer payload) {
-        try {
-            return Fragmenter.cut(target, payload, Fragmenter.partBytes(blockBytes));
-        } catch (Exception | Error e) {
-            largeDone(payload.remaining());
-            throw e;
-        }
+        return Fragmenter.cut(target, payload, Fragmenter.partBytes(blockBytes));
     }
 
     /** Starts to accept submissions. */
