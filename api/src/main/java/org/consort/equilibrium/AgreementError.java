@@ -18,7 +18,7 @@ public enum AgreementError implements org.consort.ErrorCode {
     NOT_SETTLED,
     /** The move function of the agreement is not registered at this node. */
     NO_SUCH_FUNCTION,
-    /** The proposal would make the map larger than {@link MaxMap#MAX_VALUE_BYTES}. */
+    /** The proposal would make the map larger than {@link MaxMap#MAX_VALUE_BYTES}, or than the memory budget allows. */
     TOO_LARGE,
     /** The maximum number of agreements is reached. */
     LIMIT,

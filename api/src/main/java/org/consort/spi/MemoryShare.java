@@ -28,7 +28,9 @@ public enum MemoryShare {
     /** The part of a snapshot that is in transit to a joiner. */
     TRANSFER_WINDOW(1),
     /** The share of the heap for the log entries that a joining node receives after its snapshot. */
-    TRANSFER_TAIL(1);
+    TRANSFER_TAIL(1),
+    /** The share of the heap for the database transactions that a node has begun, and that have no outcome yet. */
+    TRANSACTIONS(1);
 
     /** The heap that simulations and offline tools assume, so that their results are the same on every machine. */
     public static final long NOMINAL_HEAP_BYTES = 8L << 30;
@@ -45,5 +47,13 @@ public enum MemoryShare {
      */
     public long of(long budgetBytes) {
         return budgetBytes / 64 * sixtyFourths;
+    }
+
+    /**
+     * Returns how much a kind of state that a group needs for coordination, such as its locks, may take although
+     * {@link #STATE} is full.
+     */
+    public static long reserveBytes(long groupBytes) {
+        return groupBytes / 256;
     }
 }

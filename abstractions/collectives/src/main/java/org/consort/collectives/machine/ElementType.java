@@ -44,15 +44,24 @@ enum ElementType {
                         + ": use an array or a java.nio buffer of byte, short, int, long, float or double");
     }
 
-    /** Copies an array or the remaining elements of a buffer. */
-    byte[] encode(Object data) {
-        Buffer source = data instanceof Buffer given ? given.duplicate() : wrap(data);
-        long length = (long) source.remaining() * bytes;
+    /**
+     * Returns the size of an array, or of the remaining elements of a buffer, in bytes.
+     *
+     * @throws IllegalArgumentException if no operation may have that much data
+     */
+    int length(Object data) {
+        long length = (long) (data instanceof Buffer given ? given : wrap(data)).remaining() * bytes;
         if (length > Communicator.DATA_LIMIT_BYTES) {
             throw new IllegalArgumentException("the data has " + length + " bytes, but the limit is "
                     + Communicator.DATA_LIMIT_BYTES + ": use several operations");
         }
-        byte[] encoded = new byte[(int) length];
+        return (int) length;
+    }
+
+    /** Copies an array or the remaining elements of a buffer. */
+    byte[] encode(Object data) {
+        Buffer source = data instanceof Buffer given ? given.duplicate() : wrap(data);
+        byte[] encoded = new byte[length(data)];
         copy(source, view(encoded));
         return encoded;
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import java.nio.Buffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -45,6 +46,7 @@ final class LocalCommunicator implements Communicator {
     private final int rank;
     private final AtomicLong completed = new AtomicLong();
     private final AtomicInteger outstanding = new AtomicInteger();
+    private final AtomicLong outstandingBytes = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<Communicator>> recovered = new AtomicReference<>();
 
     /** A call of an operation that has not completed yet. Used on the callback thread. */
@@ -93,6 +95,7 @@ final class LocalCommunicator implements Communicator {
         private void answer() {
             isAnswered = true;
             outstanding.decrementAndGet();
+            outstandingBytes.addAndGet(-data.length);
         }
     }
 
@@ -195,18 +198,18 @@ final class LocalCommunicator implements Communicator {
         }
         boolean isIgnored =
                 (operation.kind() == Kind.BROADCAST || operation.kind() == Kind.SCATTER) && rank != operation.root();
-        boolean isTooMany = outstanding.get() >= CALL_LIMIT
-                && node.waitForRoom(this::checkRoom).isCompletedExceptionally();
-        if (isTooMany) {
-            // Revoke the whole communicator. If only this call failed, this member's next call would be matched with
-            // the other members' calls of the failed operation.
-            revoke("it has more than " + CALL_LIMIT + " outstanding operations: wait for earlier ones");
-        }
+        Optional<String> refusal = awaitRoom(isIgnored ? 0 : operation.type().length(data));
+        // Revoke the whole communicator. If only this call failed, this member's next call would be matched with the
+        // other members' calls of the failed operation.
+        refusal.ifPresent(this::revoke);
         Call<R> call = new Call<>(
                 operation,
-                isIgnored || isTooMany ? new byte[0] : operation.type().encode(data),
+                isIgnored || refusal.isPresent()
+                        ? new byte[0]
+                        : operation.type().encode(data),
                 decoder);
         outstanding.incrementAndGet();
+        outstandingBytes.addAndGet(call.data.length);
         node.execute(() -> participant.call(this, call));
         call.future.whenComplete((result, thrown) -> {
             if (!call.isAnswered) {
@@ -216,12 +219,32 @@ final class LocalCommunicator implements Communicator {
         return call.future;
     }
 
-    private CompletableFuture<Boolean> checkRoom() {
-        return outstanding.get() < CALL_LIMIT
+    /** Waits until a call with this much data fits. Returns the reason if it does not. */
+    private Optional<String> awaitRoom(int bytes) {
+        Optional<String> tooLarge = tooLarge(bytes);
+        if (tooLarge.isPresent() || hasRoom(bytes)) {
+            return tooLarge;
+        }
+        CompletableFuture<Boolean> room = node.waitForRoom(() -> hasRoom(bytes)
                 ? CompletableFuture.completedFuture(true)
                 : ValueFuture.failed(new Outcome.NotExecuted<>(
-                        Outcome.Reason.BUSY,
-                        "communicator " + id() + " has " + CALL_LIMIT + " outstanding operations"));
+                        Outcome.Reason.BUSY, "communicator " + id() + " has too many outstanding operations")));
+        return room.isCompletedExceptionally()
+                ? Optional.of("it has more than " + CALL_LIMIT + " outstanding operations, or they have more than "
+                        + node.dataLimitBytes() + " bytes: wait for earlier ones")
+                : Optional.empty();
+    }
+
+    private boolean hasRoom(int bytes) {
+        return outstanding.get() < CALL_LIMIT && outstandingBytes.get() + bytes <= node.dataLimitBytes();
+    }
+
+    /** Returns the reason if this node's heap is too small for an operation's data or result. */
+    Optional<String> tooLarge(long bytes) {
+        return bytes <= node.dataLimitBytes()
+                ? Optional.empty()
+                : Optional.of("an operation has " + bytes + " bytes, but its heap allows " + node.dataLimitBytes()
+                        + ": use several operations, or larger heaps");
     }
 
     @Override

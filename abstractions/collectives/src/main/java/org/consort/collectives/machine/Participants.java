@@ -68,6 +68,14 @@ final class Participants implements CommunicatorState.Events {
         return context.future();
     }
 
+    /**
+     * Returns how much data a communicator may have at this node. The caller's array, its copy and the result then take
+     * half of the heap.
+     */
+    long dataLimitBytes() {
+        return context.memory().heapBytes() / 6;
+    }
+
     <T> CompletableFuture<T> waitForRoom(Supplier<CompletableFuture<T>> call) {
         return context.group().spi().waitForRoom(call);
     }

@@ -49,6 +49,7 @@ final class RingTransfer {
      */
     private record Chunk(int to, int owner, int offset, int length, int hop) {}
 
+    private final LocalCommunicator on;
     private final Ranks ranks;
     private final int rank;
     private final LocalCommunicator.Call<?> call;
@@ -68,6 +69,7 @@ final class RingTransfer {
     private boolean isStopped;
 
     RingTransfer(LocalCommunicator on, LocalCommunicator.Call<?> call, Map<Integer, Contribution> all, Output output) {
+        this.on = on;
         this.ranks = on.ranks;
         this.rank = on.rank();
         this.call = call;
@@ -99,6 +101,9 @@ final class RingTransfer {
     }
 
     private void expect(boolean isOwn, int bytes) {
+        on.tooLarge(missingBytes + (isOwn ? 0 : bytes)).ifPresent(why -> {
+            throw new IllegalStateException(why);
+        });
         arrays.add(isOwn ? call.data : new byte[bytes]);
         missingBytes += isOwn ? 0 : bytes;
     }

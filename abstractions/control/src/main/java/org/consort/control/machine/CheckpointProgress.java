@@ -18,9 +18,9 @@ import org.consort.spi.ByteWriter;
 final class CheckpointProgress {
 
     private long sinceCheckpointBytes;
-    private long sinceAttemptBytes;
+    private volatile long sinceAttemptBytes;
     private int stateBytes;
-    private String failure = "";
+    private volatile String failure = "";
 
     /**
      * Identifies the last checkpoint attempt: the index of the log entry before which the attempt captured the state.
@@ -33,7 +33,26 @@ final class CheckpointProgress {
 
     void committed(int bytes) {
         sinceCheckpointBytes += bytes;
-        sinceAttemptBytes += bytes;
+        long before = sinceAttemptBytes;
+        sinceAttemptBytes = before + bytes;
+    }
+
+    /**
+     * Returns the memory that a member needs for a checkpoint of this size. When the next one is complete, the member
+     * holds the last one, the chunks, and the state that it assembles from them.
+     */
+    static long heapBytes(int checkpointBytes) {
+        return 3L * checkpointBytes;
+    }
+
+    /** Returns the memory that a member needs for this type's checkpoints. */
+    long checkpointHeapBytes() {
+        return heapBytes(Math.max(stateBytes, receivedBytes));
+    }
+
+    /** Returns the size of the changes that the next attempt would replace. May be called on any thread. */
+    long sinceAttemptBytes() {
+        return sinceAttemptBytes;
     }
 
     long sinceCheckpointBytes() {
@@ -52,7 +71,9 @@ final class CheckpointProgress {
         return sinceCheckpointBytes >= backlogBytes + 2L * stateBytes;
     }
 
-    /** Returns the reason why the last checkpoint attempt failed, or an empty string if it succeeded. */
+    /**
+     * Returns why the last checkpoint attempt failed, or an empty string if it succeeded. May be called on any thread.
+     */
     String failure() {
         return failure;
     }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
 import org.consort.Member;
@@ -14,7 +15,9 @@ import org.consort.View;
 import org.consort.models.Responses;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.model.Entry;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,10 @@ final class Checkpoints {
 
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int REASON_CHARS = 200;
+    private static final String NO_ROOM = "the memory budget has no room for the state: give all members more memory";
+
+    /** A change counts twice, because the G1 collector needs two of its regions for the largest argument. */
+    private static final int CHANGE_FACTOR = 2;
 
     /**
      * Sizes that must be the same at all members.
@@ -54,12 +61,15 @@ final class Checkpoints {
     private final HandlerRegistry handlers;
     private final Sizes sizes;
     private final MemberId self;
-    private final Map<String, CheckpointProgress> types = new TreeMap<>();
+    private final Map<String, CheckpointProgress> types = new ConcurrentSkipListMap<>();
 
     /** The checkpoints that this member is writing, by type. Not replicated. */
     private final Map<String, Upload> uploads = new TreeMap<>();
 
     private boolean hasAlarm;
+
+    /** The memory of all checkpoints, and of the changes since them. */
+    private volatile long heapBytes;
 
     Checkpoints(StateMachineContext context, HandlerRegistry handlers, Sizes sizes) {
         this.context = context;
@@ -97,6 +107,57 @@ final class Checkpoints {
 
     void committed(CommittedChange change) {
         progress(change.execution().type()).committed(change.sizeBytes());
+        long before = heapBytes;
+        heapBytes = before + (long) CHANGE_FACTOR * change.sizeBytes();
+        context.memory().reportState(heapBytes);
+    }
+
+    private void measure() {
+        heapBytes = types.values().stream()
+                .mapToLong(progress -> progress.checkpointHeapBytes() + CHANGE_FACTOR * progress.sinceCheckpointBytes())
+                .sum();
+        context.memory().reportState(heapBytes);
+    }
+
+    /**
+     * Returns why this member does not submit a change, if the memory budget is full. It always submits a change that
+     * leads to a checkpoint, which then removes as much as the change adds. May be called on any thread.
+     */
+    Optional<String> refusal(String type, int argumentBytes) {
+        if (heapBytes + (long) CHANGE_FACTOR * argumentBytes <= limitBytes()) {
+            return Optional.empty();
+        }
+        Optional<CheckpointProgress> progress = Optional.ofNullable(types.get(type));
+        if (progress.filter(each -> each.failure().endsWith(NO_ROOM)).isPresent()) {
+            return Optional.of("change type '" + type + "' can't write a checkpoint, because " + NO_ROOM);
+        }
+        long replacedBytes = progress.map(CheckpointProgress::sinceAttemptBytes).orElse(0L);
+        return argumentBytes <= Math.max(replacedBytes, sizes.intervalBytes() / Math.max(1, types.size()))
+                ? Optional.empty()
+                : Optional.of("the memory budget has no room for a change of " + argumentBytes
+                        + " bytes: use smaller changes or fewer types, or give all members more memory");
+    }
+
+    private long limitBytes() {
+        MemoryBudget budget = context.memory();
+        return Math.max(budget.stateLimitBytes(), MemoryShare.reserveBytes(budget.groupBytes()));
+    }
+
+    /**
+     * Returns how large a type's next checkpoint may be within the memory budget. Only its writer asks, and the log
+     * tells the other members if it gives up. Changes do not count here, because checkpoints are what removes them.
+     */
+    private long roomBytes(String type) {
+        long others = 0;
+        for (Map.Entry<String, CheckpointProgress> each : types.entrySet()) {
+            Upload upload = uploads.get(each.getKey());
+            long sending =
+                    upload == null || upload.state == null ? 0 : CheckpointProgress.heapBytes(upload.state.length);
+            others += each.getKey().equals(type)
+                    ? 0
+                    : Math.max(sending, each.getValue().checkpointHeapBytes());
+        }
+        return Math.max(progress(type).checkpointHeapBytes(), limitBytes() - others) / CheckpointProgress.heapBytes(1);
     }
 
     /**
@@ -130,6 +191,7 @@ final class Checkpoints {
         } else {
             Optional.ofNullable(uploads.get(type)).ifPresent(Upload::send);
         }
+        measure();
     }
 
     void viewChanged(View view) {
@@ -141,6 +203,7 @@ final class Checkpoints {
     private void fail(String type, MemberId writer, String why) {
         uploads.remove(type);
         progress(type).end("member " + writer.name() + ": " + why);
+        measure();
     }
 
     void alarm() {
@@ -166,6 +229,7 @@ final class Checkpoints {
         uploads.clear();
         types.clear();
         types.putAll(saved);
+        measure();
         types.forEach((type, progress) -> {
             if (isWriter(self, progress)) {
                 new Upload(type, progress).giveUp("the model's bundle was updated");
@@ -204,13 +268,19 @@ final class Checkpoints {
             setAlarm();
             // If an earlier step of the handler has failed, this member is ejected before the capture completes. The
             // host then refuses the chunks.
-            handlers.capture(type)
+            handlers.capture(type, Math.min(Limits.STATE_BYTES, roomBytes(type)))
                     .whenComplete((bytes, failure) -> unlessEnded(() -> {
-                        if (failure != null) {
-                            handlerFailed("the handler can't return its state: " + failure);
-                        } else if (bytes.length > Limits.STATE_BYTES) {
+                        if (failure instanceof HandlerRegistry.StateTooLargeException large) {
                             handlerFailed(
-                                    "the state has " + bytes.length + " bytes; the limit is " + Limits.STATE_BYTES);
+                                    large.bytes > Limits.STATE_BYTES
+                                            ? "the state has " + large.bytes + " bytes; the limit is "
+                                                    + Limits.STATE_BYTES
+                                            : NO_ROOM);
+                        } else if (failure != null) {
+                            handlerFailed("the handler can't return its state: " + failure);
+                        } else if (bytes.length > roomBytes(type)) {
+                            // Checkpoints of other types have taken the room meanwhile.
+                            handlerFailed(NO_ROOM);
                         } else {
                             state = bytes;
                             send();

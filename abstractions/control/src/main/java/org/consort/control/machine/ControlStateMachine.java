@@ -88,6 +88,11 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         return handlerRegistry;
     }
 
+    /** See {@link Checkpoints#refusal}. */
+    Optional<String> refusal(String type, int argumentBytes) {
+        return checkpoints.refusal(type, argumentBytes);
+    }
+
     /** Returns the history's hash chain. Any thread may read it. */
     HashChain chain() {
         return chain;

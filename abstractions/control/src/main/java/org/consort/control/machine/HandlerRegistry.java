@@ -19,7 +19,6 @@ import org.consort.control.Decision;
 import org.consort.control.Handler;
 import org.consort.control.InlineHandler;
 import org.consort.spi.Blocking;
-import org.consort.spi.ByteWriter;
 import org.consort.spi.model.StateMachineContext;
 import org.jspecify.annotations.Nullable;
 
@@ -350,7 +349,7 @@ final class HandlerRegistry {
         slots.forEach((type, slot) -> {
             if (slot.registered().isPresent()) {
                 saved.add(new SavedHandlerState(
-                        type, Optional.of(capture(type)), List.of(), Optional.of(slot.kept(type))));
+                        type, Optional.of(capture(type, Long.MAX_VALUE)), List.of(), Optional.of(slot.kept(type))));
             } else if (!slot.isBare()) {
                 // An empty slot only means that this member has looked the type up, so it is not part of the state.
                 saved.add(slot.kept(type));
@@ -427,23 +426,44 @@ final class HandlerRegistry {
 
     /**
      * Captures the state of a type, including all changes committed so far. The future fails if this member has no
-     * handler for the type.
+     * handler for the type, or if the state exceeds the limit.
      */
-    CompletableFuture<byte[]> capture(String type) {
+    CompletableFuture<byte[]> capture(String type, long limitBytes) {
         return slot(type)
                 .registered()
-                .map(this::capture)
+                .map(registered -> capture(registered, limitBytes))
                 .orElseGet(() -> CompletableFuture.failedFuture(new IllegalStateException("it was closed")));
     }
 
+    /** A handler's state was not copied, because it is too large. */
+    static final class StateTooLargeException extends Exception {
+
+        private static final long serialVersionUID = 1L;
+
+        final int bytes;
+
+        StateTooLargeException(int bytes) {
+            this.bytes = bytes;
+        }
+    }
+
     private CompletableFuture<byte[]> capture(RegisteredHandler registered) {
+        return capture(registered, Long.MAX_VALUE);
+    }
+
+    private CompletableFuture<byte[]> capture(RegisteredHandler registered, long limitBytes) {
         String type = registered.type();
         Handler handler = registered.handler();
         CompletableFuture<byte[]> state = new CompletableFuture<>();
         Runnable take = () -> {
             try {
                 ByteBuffer bytes = resultOf(handler.snapshot());
-                byte[] copy = new ByteWriter(bytes.remaining()).putRaw(bytes).toBytes();
+                if (bytes.remaining() > limitBytes) {
+                    state.completeExceptionally(new StateTooLargeException(bytes.remaining()));
+                    return;
+                }
+                byte[] copy = new byte[bytes.remaining()];
+                bytes.duplicate().get(copy);
                 if (registered.isReleased()) {
                     state.completeExceptionally(new IllegalStateException("it was closed"));
                 } else {

@@ -257,7 +257,7 @@ class ControlTest {
         TestMember a = log.get("a");
         for (int i = 0; i <= Limits.STEPS; i++) {
             // These steps stay queued, because no worker runs until log.settle() is called.
-            a.machine.handlers().capture(Recorder.LOOSE);
+            a.machine.handlers().capture(Recorder.LOOSE, Long.MAX_VALUE);
         }
         a.control().submit(Change.of(Recorder.LOOSE, "x"));
         log.orderAll();

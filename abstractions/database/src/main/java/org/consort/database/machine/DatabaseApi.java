@@ -52,12 +52,14 @@ final class DatabaseApi implements ExtendedDatabase {
     private final LocalRegistry registry;
     private final Duration lockDelay;
     private final InteractiveTransactions interactive;
+    private final LockMemory lockMemory;
 
     DatabaseApi(Group group, LocalRegistry registry, int attempts, Duration lockDelay) {
         this.group = group;
         this.registry = registry;
         this.lockDelay = lockDelay;
         this.interactive = new InteractiveTransactions(this, registry, attempts);
+        this.lockMemory = new LockMemory(registry.limit());
     }
 
     @Override
@@ -230,9 +232,8 @@ final class DatabaseApi implements ExtendedDatabase {
         }
         CompletableFuture<Outcome<LockHandle>> granted = at.get().context().future();
         long token = registry.callers().add(granted);
-        at.get()
-                .context()
-                .submit(RequestCodec.lock(token, withDelay(request, purpose), purpose, permits), Delivery.ATOMIC)
+        lockMemory
+                .submitLock(at.get(), request, RequestCodec.lock(token, withDelay(request, purpose), purpose, permits))
                 .thenAccept(outcome -> {
                     // If the request has to wait for the lock, the state machine completes the caller's future later.
                     if (!Responses.isWaiting(outcome)) {
@@ -274,7 +275,11 @@ final class DatabaseApi implements ExtendedDatabase {
     @Override
     public CompletableFuture<Long> grantLease(String table, long id, Duration timeToLive) {
         ByteBuffer entry = RequestCodec.grantLease(Names.check("table name", table), id, checked(timeToLive));
-        return ValueFuture.of(submit(entry, ResponseCodec::number));
+        Optional<DatabaseStateMachine> at = registry.serving();
+        return ValueFuture.of(
+                at.isEmpty()
+                        ? notYet()
+                        : lockMemory.submitLease(at.get(), entry).thenApply(ResponseCodec::number));
     }
 
     @Override

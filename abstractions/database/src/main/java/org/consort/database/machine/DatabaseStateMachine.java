@@ -129,7 +129,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
     }
 
     private void reportSize() {
-        context().memory().reportState(state.store().heldBytes());
+        context().memory().reportState(state.store().heldBytes() + LockMemory.usedBytes(state));
         if (isNearlyFull != registry.limit().isNearlyReached(state.store().heapBytes())) {
             isNearlyFull = !isNearlyFull;
             if (isNearlyFull) {

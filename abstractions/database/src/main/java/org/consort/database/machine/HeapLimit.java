@@ -15,6 +15,13 @@ record HeapLimit(long bytes) {
 
     static final long FROM_BUDGET = -1;
 
+    /** Rounds the size of the locks and leases, so that the limit does not change with each of them. */
+    private static final long STEP_BYTES = 256 << 10;
+
+    boolean isFromBudget() {
+        return bytes == FROM_BUDGET;
+    }
+
     /**
      * Returns true if rows of this size take more than 90 % of an explicitly configured limit. Returns false if the
      * limit is derived from the memory budget, because the host monitors that limit itself.
@@ -30,7 +37,8 @@ record HeapLimit(long bytes) {
     ByteBuffer entry(ByteBuffer request, DatabaseStateMachine machine) {
         MemoryBudget budget = machine.context().memory();
         RowStore store = machine.state().store();
-        long rowBytes = bytes == FROM_BUDGET ? budget.stateLimitBytes() : bytes;
+        long lockBytes = LockMemory.usedBytes(machine.state()) / STEP_BYTES * STEP_BYTES;
+        long rowBytes = isFromBudget() ? Math.max(0, budget.stateLimitBytes() - lockBytes) : bytes;
         long historyBytes = Math.min(Limits.HISTORY_BYTES, MemoryShare.HISTORY.of(budget.groupBytes()));
         return rowBytes == store.limitBytes() && historyBytes == store.history().limitBytes()
                 ? request

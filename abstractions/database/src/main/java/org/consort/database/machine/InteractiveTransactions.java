@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.consort.Outcome;
 import org.consort.Receipt;
@@ -16,6 +17,7 @@ import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionContext;
 import org.consort.spi.Blocking;
+import org.consort.spi.model.StateMachineContext;
 
 /**
  * Runs transactions whose bodies read before they decide what to write. All writes of a transaction become one log
@@ -38,6 +40,7 @@ final class InteractiveTransactions {
     private final DatabaseApi api;
     private final LocalRegistry registry;
     private final int attempts;
+    private final OpenTransactions open = new OpenTransactions();
 
     InteractiveTransactions(DatabaseApi api, LocalRegistry registry, int attempts) {
         this.api = api;
@@ -67,7 +70,16 @@ final class InteractiveTransactions {
             return api.notYet();
         }
         CompletableFuture<Outcome<T>> end = at.get().context().future();
-        work.accept(end);
+        if (!open.admit(at.get().context(), end)) {
+            end.complete(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "this node has too many open transactions"));
+            return end;
+        }
+        try {
+            work.accept(end);
+        } catch (RuntimeException | Error e) {
+            end.complete(cancelled());
+            throw e;
+        }
         if (end.isDone() && Blocking.join(end) instanceof Outcome.NotExecuted) {
             // Return a refusal at once, so that the caller can wait for room.
             return end;
@@ -116,16 +128,18 @@ final class InteractiveTransactions {
             }
             Receipt read = done.receipt();
             TransactionRecorder recorder = new TransactionRecorder(done.value().reading(), commit, Optional.empty());
-            run(done.value(), recorder, of, result -> {
+            run(done.value(), recorder, of, (result, committed) -> {
                 if (commit.isEmpty()) {
+                    committed.run();
                     of.end().complete(new Outcome.Done<>(read, result));
                     return;
                 }
                 Consumer<Outcome<CommitResult>> then = reply -> {
+                    committed.run();
                     if (left > 1 && !of.end().isDone() && reply.isRejected(DatabaseError.CONFLICT)) {
                         retry(turn, recorder, left - 1, of);
                     } else {
-                        of.end().complete(reply.map(committed -> result));
+                        of.end().complete(reply.map(unused -> result));
                     }
                 };
                 if (turn.isPresent()) {
@@ -250,11 +264,12 @@ final class InteractiveTransactions {
             }
             of.end().complete(reply);
         });
-        run(begun, recorder, new Attempt<>(of.body(), end, of.caller()), result -> {
+        run(begun, recorder, new Attempt<>(of.body(), end, of.caller()), (result, committed) -> {
+            end.thenRun(committed);
             if (commit.isEmpty()) {
                 Outcome.of(api.unlock(grant)).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
             } else {
-                submit(RequestCodec.TRANSACTION, commit, reply -> end.complete(reply.map(committed -> result)));
+                submit(RequestCodec.TRANSACTION, commit, reply -> end.complete(reply.map(unused -> result)));
             }
         });
     }
@@ -279,44 +294,66 @@ final class InteractiveTransactions {
                 machine -> new Begun(machine, SnapshotReads.now(machine.state().store())));
     }
 
-    private static <T> void run(Begun begun, TransactionRecorder recorder, Attempt<T> of, Consumer<T> then) {
-        begun.machine().context().work(() -> {
+    /** Runs a body, and passes on its result, with a task that must run when the commit has an outcome. */
+    private <T> void run(Begun begun, TransactionRecorder recorder, Attempt<T> of, BiConsumer<T, Runnable> then) {
+        StateMachineContext context = begun.machine().context();
+        open.run(context, () -> {
             T result;
             try (SnapshotReads.Pinned reading = begun.reading()) {
                 if (of.endIfCancelled()) {
                     return;
                 }
                 result = of.body().run(recorder);
-                recorder.complete();
             } catch (Throwable e) {
                 of.end().complete(failure(e));
                 return;
             }
-            if (!of.endIfCancelled()) {
-                then.accept(result);
-            }
+            open.commit(context, recorder.writtenBytes(), committed -> {
+                if (complete(recorder, of) && !of.endIfCancelled()) {
+                    then.accept(result, committed);
+                } else {
+                    committed.run();
+                }
+            });
         });
+    }
+
+    private static <T> boolean complete(TransactionRecorder recorder, Attempt<T> of) {
+        try {
+            recorder.complete();
+            return true;
+        } catch (Throwable e) {
+            of.end().complete(failure(e));
+            return false;
+        }
     }
 
     /**
      * Converts an exception from the body into an outcome. A read from a missing table throws in the body, and keeps
      * the error code {@code NO_SUCH_TABLE} so that it matches a write to a missing table, which fails at the commit.
+     * Likewise, a body that writes too much keeps {@code LIMIT}.
      */
     private static <T> Outcome<T> failure(Throwable thrown) {
-        return thrown instanceof RejectedException rejected && rejected.errorCode() == DatabaseError.NO_SUCH_TABLE
+        return thrown instanceof RejectedException rejected
+                        && (rejected.errorCode() == DatabaseError.NO_SUCH_TABLE
+                                || rejected.errorCode() == DatabaseError.LIMIT)
                 ? rejected.outcome()
                 : new Outcome.Rejected<>(
                         DatabaseError.BODY_FAILED, "the body of the transaction threw " + thrown, Optional.of(thrown));
     }
 
     private void submit(int kind, Transaction.Builder commit, Consumer<Outcome<CommitResult>> then) {
-        Transaction transaction;
+        CompletableFuture<Outcome<CommitResult>> outcome;
         try {
-            transaction = commit.build();
+            outcome = api.commit(kind, commit.build());
         } catch (IllegalArgumentException e) {
             then.accept(new Outcome.Rejected<>(DatabaseError.LIMIT, String.valueOf(e.getMessage()), Optional.of(e)));
             return;
+        } catch (OutOfMemoryError e) {
+            // Without an outcome, the commit would keep its room for ever, and later transactions would wait for it.
+            then.accept(new Outcome.Unknown<>("the heap was full while the transaction was being submitted"));
+            return;
         }
-        api.commit(kind, transaction).thenAccept(then);
+        outcome.thenAccept(then);
     }
 }

@@ -13,6 +13,13 @@ final class Leases {
 
     private final TreeSet<Lease> byDeadline = new TreeSet<>(Lease.BY_DEADLINE);
 
+    private volatile int count;
+
+    /** Returns the number of leases. May be called on any thread. */
+    int count() {
+        return count;
+    }
+
     Collection<Lease> all() {
         return byDeadline;
     }
@@ -36,6 +43,7 @@ final class Leases {
         lease.table.leases.put(lease.id, lease);
         lease.deadline = deadline;
         byDeadline.add(lease);
+        count = byDeadline.size();
     }
 
     void renew(Lease lease, long ticks) {
@@ -47,9 +55,11 @@ final class Leases {
     void remove(Lease lease) {
         byDeadline.remove(lease);
         lease.table.leases.remove(lease.id);
+        count = byDeadline.size();
     }
 
     void forget(Table table) {
         table.leases.values().forEach(byDeadline::remove);
+        count = byDeadline.size();
     }
 }

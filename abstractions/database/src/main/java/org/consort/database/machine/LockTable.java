@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.consort.MemberId;
@@ -70,6 +71,8 @@ final class LockTable {
     private int locks;
 
     private int scopes;
+    private final AtomicLong commonBytes = new AtomicLong();
+    private final AtomicLong reservedBytes = new AtomicLong();
     private volatile long tokenBase;
     /** The timeline of the last view, or 0 before the first view. */
     private long timeline;
@@ -252,7 +255,13 @@ final class LockTable {
         }
     }
 
+    /** Returns the memory of the locks in the reserved tables, or in the other tables. May be called on any thread. */
+    long heapBytes(boolean isReserved) {
+        return (isReserved ? reservedBytes : commonBytes).get();
+    }
+
     private void count(LockHold hold, int change) {
+        (hold.isReserved() ? reservedBytes : commonBytes).addAndGet(change * LockMemory.bytes(hold));
         hold.scopes().forEach(scope -> scope.table().scopeCount += change);
         if (hold.isReserved()) {
             hold.scopes().get(0).table().reservedLocks += change;

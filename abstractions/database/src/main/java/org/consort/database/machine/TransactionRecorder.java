@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.consort.RejectedException;
+import org.consort.database.DatabaseError;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
@@ -32,6 +34,9 @@ final class TransactionRecorder implements TransactionContext {
     private final Map<String, Map<Key, Duration>> timesToLive = new TreeMap<>();
     private final Map<String, Map<Key, Long>> readRows = new TreeMap<>();
     private final Map<String, List<KeyRange>> readRanges = new TreeMap<>();
+    private long writtenBytes;
+    private int writes;
+    private boolean isTooLarge;
 
     TransactionRecorder(
             DatabaseSnapshot reading, Transaction.Builder commit, Optional<List<LockRequest.Scope>> scopes) {
@@ -114,6 +119,7 @@ final class TransactionRecorder implements TransactionContext {
     @Override
     public void put(String table, Key key, byte[] value) {
         check(table, KeyRange.only(key), true);
+        count(table, key, value.length);
         writtenIn(table).put(key, Optional.of(new Row(key, ByteBuffer.wrap(value.clone()), 0)));
         timesToLiveIn(table).remove(key);
     }
@@ -127,7 +133,36 @@ final class TransactionRecorder implements TransactionContext {
     @Override
     public void delete(String table, Key key) {
         check(table, KeyRange.only(key), true);
+        count(table, key, 0);
         writtenIn(table).put(key, Optional.empty());
+    }
+
+    /** Counts a write before its value is copied, so that a body can't collect more than a transaction may have. */
+    private void count(String table, Key key, int valueBytes) {
+        Optional<Row> before = writtenIn(table).get(key);
+        if (before == null) {
+            writes++;
+            writtenBytes += key.length() + (long) valueBytes;
+        } else {
+            writtenBytes +=
+                    valueBytes - before.map(row -> row.value().remaining()).orElse(0);
+        }
+        isTooLarge |= writes > Transaction.MAX_STEPS || writtenBytes > Transaction.MAX_BYTES;
+        checkSize();
+    }
+
+    private void checkSize() {
+        if (isTooLarge) {
+            throw new RejectedException(
+                    DatabaseError.LIMIT,
+                    "the transaction writes more than " + Transaction.MAX_STEPS + " rows or " + Transaction.MAX_BYTES
+                            + " bytes: split it");
+        }
+    }
+
+    /** Returns about how much memory the recorded writes take. */
+    long writtenBytes() {
+        return writtenBytes + (long) writes * Limits.ROW_HEAP_BYTES;
     }
 
     /**
@@ -135,13 +170,13 @@ final class TransactionRecorder implements TransactionContext {
      * read are unchanged.
      */
     void complete() {
+        checkSize();
         addTo(commit);
     }
 
     /** Adds the recorded writes, and any conditions on the rows that were read, to the given transaction builder. */
     void addTo(Transaction.Builder to) {
-        boolean writes = written.values().stream().anyMatch(rows -> !rows.isEmpty());
-        if (!writes) {
+        if (writes == 0) {
             return;
         }
         if (scopes.isEmpty()) {

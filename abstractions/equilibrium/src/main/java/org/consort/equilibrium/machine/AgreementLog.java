@@ -80,11 +80,12 @@ final class AgreementLog {
     }
 
     /**
-     * Replaces the stored settled value with this member's own instance if the two are equal, so that only one copy
-     * stays in memory.
+     * Replaces the reported and the settled value with this member's own instance if the two are equal, so that only
+     * one copy stays in memory.
      */
     void share(HeldValue same) {
         last = last.map(value -> value.held().equals(same) ? new SettledValue(value.receipt(), same) : value);
+        shown = shown.map(value -> value.equals(same) ? same : value);
     }
 
     /** Returns the settled value, or empty if the agreement is not settled. May be called on any thread. */

@@ -115,6 +115,7 @@ final class AgreementState {
     /** Marks the agreement as dropped, and fails the callers that wait for a freeze. */
     void drop() {
         isDropped = true;
+        exchange.close();
         freezeCallers.fail(new Outcome.Rejected<>(
                 AgreementError.NO_SUCH_AGREEMENT, "agreement '" + log.name() + "' was dropped during the freeze"));
     }
@@ -332,6 +333,7 @@ final class AgreementState {
     }
 
     private void publish() {
+        exchange.account();
         Optional<AgreementStatus<?>> shown = log.settled().map(settled -> status(settled));
         Optional<AgreementStatus<?>> here = exchange.status();
         boolean same = here.isEmpty()

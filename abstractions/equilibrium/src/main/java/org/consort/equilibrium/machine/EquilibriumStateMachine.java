@@ -34,6 +34,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     private final LocalRegistry registry;
     private final HostLink host;
+    private final AgreementMemory memory;
     private final Set<Runnable> pendingQueries = ConcurrentHashMap.newKeySet();
     private volatile EquilibriumState state = new EquilibriumState();
     private volatile boolean stopped;
@@ -49,6 +50,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         super(context, registry.counters());
         this.registry = registry;
         this.host = new HostLink(context, gapNanos, registry.counters());
+        this.memory = new AgreementMemory(context.memory());
     }
 
     /** Returns the current state of all agreements. May be called on any thread. */
@@ -143,7 +145,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
 
     private GossipExchange exchange(String name, AgreementKind<?> kind) {
         if (kind instanceof MaxMap) {
-            return new LatticeExchange(self());
+            return new LatticeExchange(self(), memory.new Account());
         }
         return new NumberExchange(
                 self(),
@@ -358,6 +360,7 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     @Override
     public void viewChanged(View view) {
         host.enter(view);
+        memory.members(view.size());
         enter();
         boolean begins = awaitsView;
         awaitsView = false;
@@ -421,7 +424,10 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
     @Override
     protected void begin(Optional<EquilibriumState> restored) {
         failFreezeCallers();
-        restored.ifPresent(saved -> state = saved);
+        restored.ifPresent(saved -> {
+            state.all().forEach(agreement -> agreement.exchange().close());
+            state = saved;
+        });
         awaitsView = true;
     }
 }

@@ -69,7 +69,7 @@ interface GossipExchange {
     String failureReason();
 
     /**
-     * Checks whether a value can be proposed. May be called on any thread.
+     * Checks whether a value can be proposed, and reserves memory for it. May be called on any thread.
      *
      * @throws DeclinedException if the value cannot be proposed
      */
@@ -86,6 +86,12 @@ interface GossipExchange {
      * writes it, at any time and on any thread.
      */
     Consumer<ByteWriter> save();
+
+    /** Reports the size of the value to the memory budget, if it can grow. */
+    default void account() {}
+
+    /** Returns the value's memory to the budget, because the agreement is dropped or replaced. */
+    default void close() {}
 
     /** Restores the state that {@link #save} wrote. */
     void restore(ByteReader in);

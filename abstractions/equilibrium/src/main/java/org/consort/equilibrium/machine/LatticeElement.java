@@ -22,11 +22,21 @@ final class LatticeElement extends HeldValue {
     private static final int NAME_BYTES = 4 * Limits.MARK_CHARACTERS;
     private static final int NUMBER_BYTES = Long.BYTES + 2;
 
+    /**
+     * The memory that a member needs for a name, besides its characters. A member has the name in its proposals, and in
+     * the held, the settled and the frozen value.
+     */
+    private static final int NAME_HEAP_BYTES = 192;
+
+    private static final int CHARACTER_HEAP_BYTES = 4;
+
     private final NumberMap greatest;
+    private final long heapBytes;
     private final SortedSet<String> nodes;
 
     private LatticeElement(NumberMap greatest, SortedSet<String> nodes) {
         this.greatest = greatest;
+        this.heapBytes = (long) NAME_HEAP_BYTES * greatest.size() + CHARACTER_HEAP_BYTES * greatest.characters();
         this.nodes = Collections.unmodifiableSortedSet(nodes);
     }
 
@@ -103,6 +113,11 @@ final class LatticeElement extends HeldValue {
     /** Returns the number of names in this element that the other element lacks or maps to a smaller number. */
     int beyond(LatticeElement other) {
         return greatest.beyond(other.greatest);
+    }
+
+    /** Returns the memory that an agreement with this value takes at one member. */
+    long heapBytes() {
+        return heapBytes;
     }
 
     boolean isEmpty() {

@@ -26,6 +26,7 @@ import org.consort.spi.MalformedException;
 final class LatticeExchange implements GossipExchange {
 
     private final MemberId self;
+    private final AgreementMemory.Account memory;
     private final Set<MemberId> others = new TreeSet<>();
     private final Set<MemberId> agreeing = new TreeSet<>();
     private LatticeElement ownProposals = LatticeElement.NONE;
@@ -33,8 +34,9 @@ final class LatticeExchange implements GossipExchange {
     private LatticeElement learned = LatticeElement.NONE;
     private volatile LatticeElement held = LatticeElement.NONE;
 
-    LatticeExchange(MemberId self) {
+    LatticeExchange(MemberId self, AgreementMemory.Account memory) {
         this.self = self;
+        this.memory = memory;
     }
 
     @Override
@@ -81,6 +83,16 @@ final class LatticeExchange implements GossipExchange {
         if (agreeing.containsAll(others)) {
             learned = held;
         }
+    }
+
+    @Override
+    public void account() {
+        memory.update(held.heapBytes(), learned.heapBytes());
+    }
+
+    @Override
+    public void close() {
+        memory.close();
     }
 
     private boolean isLearned() {
@@ -142,7 +154,8 @@ final class LatticeExchange implements GossipExchange {
 
     @Override
     public void check(Object value) {
-        int size = held.join(LatticeElement.of((Map<?, ?>) value, self.name())).sizeBytes();
+        LatticeElement next = held.join(LatticeElement.of((Map<?, ?>) value, self.name()));
+        int size = next.sizeBytes();
         if (size > MaxMap.MAX_VALUE_BYTES) {
             throw new DeclinedException(
                     AgreementError.TOO_LARGE,
@@ -150,6 +163,7 @@ final class LatticeExchange implements GossipExchange {
                             + MaxMap.MAX_VALUE_BYTES
                             + ": open a new agreement with only the entries that you still need");
         }
+        memory.reserve(next.heapBytes());
     }
 
     @Override

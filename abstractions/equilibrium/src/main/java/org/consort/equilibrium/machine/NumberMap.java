@@ -61,6 +61,15 @@ final class NumberMap extends AbstractMap<String, Long> {
         return new NumberMap(Arrays.copyOf(all, size), Arrays.copyOf(greatest, size));
     }
 
+    /** Returns the total length of the names. */
+    long characters() {
+        long sum = 0;
+        for (String name : names) {
+            sum += name.length();
+        }
+        return sum;
+    }
+
     /** Returns the number of names in this map that the other map lacks or maps to a smaller number. */
     int beyond(NumberMap other) {
         int more = 0;

@@ -1,0 +1,119 @@
+package org.consort.database.machine;
+
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.consort.spi.MemoryShare;
+import org.consort.spi.model.StateMachineContext;
+
+/**
+ * Keeps this node's interactive transactions within the memory budget. One share limits their number. The share for
+ * outgoing messages limits the writes of the bodies that have returned, and whose commits have no outcome yet.
+ * Thread-safe.
+ */
+final class OpenTransactions {
+
+    /** The memory of a transaction that waits: its futures, its snapshot and its recorder. */
+    private static final int TRANSACTION_BYTES = 2048;
+
+    private static final int MIN_OPEN = 1024;
+
+    /** A commit has its writes in the recorder, in the transaction and in the log entry. */
+    private static final int COPIES = 3;
+
+    private final ThreadLocal<Boolean> isInBody = ThreadLocal.withInitial(() -> false);
+    private final AtomicLong open = new AtomicLong();
+
+    /** The writes of the bodies that have returned. No further body starts while they exceed the limit. */
+    private final AtomicLong returnedBytes = new AtomicLong();
+
+    /** The part of those writes that is being committed. A single commit may exceed the limit. */
+    private final AtomicLong committingBytes = new AtomicLong();
+
+    private final Queue<Runnable> waitingBodies = new ConcurrentLinkedQueue<>();
+    private final Queue<Runnable> waitingCommits = new ConcurrentLinkedQueue<>();
+
+    /**
+     * Counts a transaction until its future completes. Returns false if there is no room. A body may open further
+     * transactions beyond the limit, because the ones that fill it may be waiting for that body.
+     */
+    boolean admit(StateMachineContext context, CompletableFuture<?> end) {
+        long limit =
+                Math.max(MIN_OPEN, MemoryShare.TRANSACTIONS.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
+        if (open.incrementAndGet() > limit * (isInBody.get() ? 2 : 1)) {
+            open.decrementAndGet();
+            return false;
+        }
+        end.thenRun(open::decrementAndGet);
+        return true;
+    }
+
+    /** Runs a body on a worker thread, as soon as there is room for its writes. Commits wait for no body. */
+    void run(StateMachineContext context, Runnable body) {
+        context.work(() -> {
+            boolean isFull = returnedBytes.get() > limitBytes(context);
+            if (isFull) {
+                waitingBodies.add(() -> run(context, body));
+            }
+            resumeBody(context);
+            if (isFull) {
+                return;
+            }
+            boolean wasInBody = isInBody.get();
+            isInBody.set(true);
+            try {
+                body.run();
+            } finally {
+                isInBody.set(wasInBody);
+            }
+        });
+    }
+
+    /**
+     * Runs a commit on a worker thread, as soon as there is room for the copies of its writes.
+     *
+     * @param commit must run the task that it gets exactly once, when it has an outcome
+     */
+    void commit(StateMachineContext context, long writtenBytes, Consumer<Runnable> commit) {
+        returnedBytes.addAndGet(COPIES * writtenBytes);
+        tryCommit(context, COPIES * writtenBytes, commit);
+    }
+
+    private void tryCommit(StateMachineContext context, long bytes, Consumer<Runnable> commit) {
+        long limit = limitBytes(context);
+        if (committingBytes.getAndUpdate(before -> before > limit ? before : before + bytes) > limit) {
+            waitingCommits.add(() -> context.work(() -> tryCommit(context, bytes, commit)));
+            resumeCommit(context);
+            return;
+        }
+        resumeCommit(context);
+        commit.accept(() -> {
+            committingBytes.addAndGet(-bytes);
+            returnedBytes.addAndGet(-bytes);
+            resumeCommit(context);
+            resumeBody(context);
+        });
+    }
+
+    /** Resumes one body, which resumes the next if there is still room. */
+    private void resumeBody(StateMachineContext context) {
+        resume(waitingBodies, returnedBytes.get() <= limitBytes(context));
+    }
+
+    private void resumeCommit(StateMachineContext context) {
+        resume(waitingCommits, committingBytes.get() <= limitBytes(context));
+    }
+
+    private static void resume(Queue<Runnable> waiting, boolean hasRoom) {
+        Runnable next = hasRoom ? waiting.poll() : null;
+        if (next != null) {
+            next.run();
+        }
+    }
+
+    private static long limitBytes(StateMachineContext context) {
+        return MemoryShare.OUTGOING.of(context.memory().groupBytes());
+    }
+}
