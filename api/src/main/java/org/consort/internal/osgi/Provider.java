@@ -23,7 +23,11 @@ public record Provider(String name, Version version, long id) {
     public static final Comparator<Provider> PREFERENCE =
             Comparator.comparing(Provider::version).reversed().thenComparingLong(Provider::id);
 
-    /** @param bundle null outside a framework, or for a service that has just been unregistered */
+    /**
+     * Describes a bundle.
+     *
+     * @param bundle null outside a framework, or for a service that has just been unregistered
+     */
     public static Provider of(@Nullable Bundle bundle) {
         return bundle == null
                 ? new Provider("unknown", Version.emptyVersion, 0)

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.MemberId;
 import org.consort.View;
 import org.consort.host.ConsortNode;
@@ -14,6 +15,7 @@ import org.consort.spi.WireVersion;
 import org.consort.spi.protocol.Protocol;
 import org.consort.spi.protocol.ProtocolContext;
 import org.consort.spi.protocol.ProtocolFactory;
+import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.InterceptedProtocol;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -158,6 +160,28 @@ class ModuleFallbackTest extends Scenarios {
         cluster.reopen("a");
 
         assertServesWithout(faulty, "a", "a");
+    }
+
+    @Test
+    void protocol_that_has_recovered_from_a_failure_can_replace_a_higher_version() {
+        AtomicBoolean fails = new AtomicBoolean();
+        cluster.startAll("a", "b", "c");
+        cluster.submit("a", "kept");
+        cluster.uninstall("a", cluster.jvm("a").module(Fault.Part.PROTOCOL, protocol));
+        cluster.install("a", new InterceptedProtocol(protocol, cluster.factory(), (node, called) -> {
+            if (called.equals("flush") && fails.getAndSet(false)) {
+                throw new IllegalStateException("planted");
+            }
+        }));
+        fails.set(true);
+        cluster.await("the failure", () -> !rejections("a").isEmpty());
+        cluster.await("the recovery", () -> rejections("a").isEmpty());
+        cluster.awaitTogether("a", "b", "c");
+        Object faulty = faulty("protocol start");
+
+        cluster.install("a", faulty);
+
+        assertServesWithout(faulty, "a", "a", "b", "c");
     }
 
     @Test

@@ -277,7 +277,7 @@ final class HostedGroup
             over.open(
                     groupContext.channelRequest(self()),
                     new CrossThreadHandler(new MemberChannelHandler(groupContext, this, own, learned)));
-            updates.channelOpened();
+            updates.channelOpened(on);
         } catch (RuntimeException | LinkageError e) {
             updates.channelFailed(on, e);
             Transport open = groupContext.modules().openTransports().get(on);

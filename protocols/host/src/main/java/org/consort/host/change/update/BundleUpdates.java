@@ -224,8 +224,9 @@ public final class BundleUpdates {
     }
 
     /** Called when a transport has opened the first channel of a member. */
-    public void channelOpened() {
+    public void channelOpened(String transport) {
         channelFailures.set(0);
+        modules.installedTransport(transport).ifPresent(modules::forgetRejection);
     }
 
     /** Called when a transport could not open the first channel of a member. Rejects it if that keeps happening. */

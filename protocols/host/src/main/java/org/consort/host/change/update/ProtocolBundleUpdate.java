@@ -129,6 +129,7 @@ public final class ProtocolBundleUpdate implements MembershipListener {
 
     @Override
     public void joined(View view) {
+        context.modules().forgetRejection(state.stack().factory());
         reportStandIn();
     }
 

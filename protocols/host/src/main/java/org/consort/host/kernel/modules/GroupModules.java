@@ -90,8 +90,11 @@ public final class GroupModules {
         });
     }
 
+    /** Lets a version count as working again, unless another one is replacing it. */
     public void forgetRejection(Object module) {
-        registry.forget(module);
+        if (registry.isRejected(module) && !registry.hasFallback(module)) {
+            registry.forget(module);
+        }
     }
 
     public boolean isRejected(Object module) {
