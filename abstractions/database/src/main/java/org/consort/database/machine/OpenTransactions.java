@@ -23,7 +23,6 @@ final class OpenTransactions {
     /** A commit has its writes in the recorder, in the transaction and in the log entry. */
     private static final int COPIES = 3;
 
-    private final ThreadLocal<Boolean> isInBody = ThreadLocal.withInitial(() -> false);
     private final AtomicLong open = new AtomicLong();
 
     /** The writes of the bodies that have returned. No further body starts while they exceed the limit. */
@@ -35,14 +34,11 @@ final class OpenTransactions {
     private final Queue<Runnable> waitingBodies = new ConcurrentLinkedQueue<>();
     private final Queue<Runnable> waitingCommits = new ConcurrentLinkedQueue<>();
 
-    /**
-     * Counts a transaction until its future completes. Returns false if there is no room. A body may open further
-     * transactions beyond the limit, because the ones that fill it may be waiting for that body.
-     */
+    /** Counts a transaction until its future completes. Returns false if there is no room. */
     boolean admit(StateMachineContext context, CompletableFuture<?> end) {
         long limit =
                 Math.max(MIN_OPEN, MemoryShare.TRANSACTIONS.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
-        if (open.incrementAndGet() > limit * (isInBody.get() ? 2 : 1)) {
+        if (open.incrementAndGet() > limit) {
             open.decrementAndGet();
             return false;
         }
@@ -58,15 +54,8 @@ final class OpenTransactions {
                 waitingBodies.add(() -> run(context, body));
             }
             resumeBody(context);
-            if (isFull) {
-                return;
-            }
-            boolean wasInBody = isInBody.get();
-            isInBody.set(true);
-            try {
+            if (!isFull) {
                 body.run();
-            } finally {
-                isInBody.set(wasInBody);
             }
         });
     }
