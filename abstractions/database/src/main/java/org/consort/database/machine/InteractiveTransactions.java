@@ -145,6 +145,7 @@ final class InteractiveTransactions {
                 if (turn.isPresent()) {
                     commit(commit, recorder, turn.get(), then);
                 } else {
+                    recorder.forgetValues();
                     // Yield to the transactions that hold or await a turn. Otherwise a fast transaction would never
                     // conflict, never queue, and would starve slower transactions.
                     submit(left > 1 ? RequestCodec.YIELDING_TRANSACTION : RequestCodec.TRANSACTION, commit, then);
@@ -269,6 +270,7 @@ final class InteractiveTransactions {
             if (commit.isEmpty()) {
                 Outcome.of(api.unlock(grant)).thenAccept(reply -> end.complete(reply.map(unlocked -> result)));
             } else {
+                recorder.forgetValues();
                 submit(RequestCodec.TRANSACTION, commit, reply -> end.complete(reply.map(unused -> result)));
             }
         });

@@ -233,12 +233,26 @@ final class RequestCodec {
     }
 
     static ByteBuffer transaction(int kind, Transaction transaction, long clockMillis) {
-        return transaction(
-                new ByteWriter(64 + 64 * transaction.steps().size()).putByte(kind), transaction, clockMillis);
+        return transaction(new ByteWriter(capacity(transaction)).putByte(kind), transaction, clockMillis);
     }
 
     static ByteBuffer sharedTransaction(int kind, long token, Transaction transaction, long clockMillis) {
-        return transaction(new ByteWriter(256).putByte(kind).putLong(token), transaction, clockMillis);
+        return transaction(
+                new ByteWriter(capacity(transaction)).putByte(kind).putLong(token), transaction, clockMillis);
+    }
+
+    /** Estimates the size of a transaction's entry. A buffer that grows to megabytes takes three times the memory. */
+    private static int capacity(Transaction transaction) {
+        int bytes = 128;
+        for (TransactionStep step : transaction.steps()) {
+            bytes += 64
+                    + (step instanceof TransactionStep.Put put
+                            ? put.table().length()
+                                    + put.key().length()
+                                    + put.value().remaining()
+                            : 0);
+        }
+        return bytes;
     }
 
     private static ByteBuffer transaction(ByteWriter out, Transaction transaction, long clockMillis) {

@@ -174,6 +174,11 @@ final class TransactionRecorder implements TransactionContext {
         addTo(commit);
     }
 
+    /** Frees the written values, once the commit has them. Only {@link #touched} may be called afterwards. */
+    void forgetValues() {
+        written.values().forEach(rows -> rows.replaceAll((key, row) -> Optional.empty()));
+    }
+
     /** Adds the recorded writes, and any conditions on the rows that were read, to the given transaction builder. */
     void addTo(Transaction.Builder to) {
         if (writes == 0) {
