@@ -102,11 +102,14 @@ public final class RemainingCopies {
         if (asking.size() >= LIMIT) {
             asking.keySet().retainAll(mayHaveState());
         }
-        if (!context.isServing() || request.copy().isDurable() || asking.size() >= LIMIT) {
+        StateCopy copy = context.isServing() && RecoveryPolicy.isObsoleteLog(request.copy(), state.describeWithOrigin())
+                ? StateCopy.NONE
+                : request.copy();
+        if (!context.isServing() || copy.isDurable() || asking.size() >= LIMIT) {
             asking.remove(id.name());
             return;
         }
-        Asking now = new Asking(id, Set.copyOf(request.others()), request.copy());
+        Asking now = new Asking(id, Set.copyOf(request.others()), copy);
         if (!now.equals(asking.put(id.name(), now))) {
             confirmed.remove(id.name());
             if (mayHaveState().contains(id.name())) {

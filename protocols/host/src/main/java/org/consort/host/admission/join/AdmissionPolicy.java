@@ -108,7 +108,7 @@ public final class AdmissionPolicy implements MembershipListener {
      * case.
      */
     Optional<String> otherLog(JoinRequest request) {
-        return RecoveryPolicy.decide(request.copy(), context.self().name(), state.describe())
+        return RecoveryPolicy.decide(request.copy(), context.self().name(), state.describeWithOrigin())
                 .refusal();
     }
 

@@ -173,7 +173,7 @@ public final class Joiner {
                 peers.pathTo(to).address,
                 context.group().protocolVersions(),
                 models.versions(),
-                recovery.describe(),
+                recovery.describeForJoin(),
                 List.copyOf(retained.mayHaveState()),
                 seed.round,
                 retained.position(),

@@ -243,9 +243,7 @@ public final class Sponsor implements MembershipListener {
                 state.memberAddresses(),
                 number,
                 others,
-                verdict == Verdict.ACCEPTED
-                        ? state.describe().withOrigin(state.lineage().origin())
-                        : state.describe());
+                verdict == Verdict.ACCEPTED ? state.describeWithOrigin() : state.describe());
     }
 
     private void accept(JoinRequest request, long nowNanos) {

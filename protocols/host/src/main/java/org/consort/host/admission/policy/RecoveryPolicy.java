@@ -123,7 +123,7 @@ public final class RecoveryPolicy {
      * yields to another timeline.
      */
     private static Decision decideMerge(StateCopy own, String name, StateCopy other) {
-        if (own.kind() == Kind.LOG && own.timeline() != other.timeline()) {
+        if (own.kind() == Kind.LOG && own.timeline() != other.timeline() && !isObsoleteLog(own, other)) {
             return new Decision(
                     Action.REFUSE,
                     name,
@@ -144,6 +144,21 @@ public final class RecoveryPolicy {
             return new Decision(Action.CONTINUE);
         }
         return new Decision(Action.JOIN, name, "another part of the group, with " + name + ", takes precedence");
+    }
+
+    /**
+     * Returns true if a node has nothing but a log from before the group's change to memory, so that the member's copy
+     * includes all of its entries. The timelines may differ, because a group in memory gets a new one whenever it
+     * continues automatically. So both copies must state their {@linkplain StateCopy#withOrigin origin}.
+     */
+    public static boolean isObsoleteLog(StateCopy log, StateCopy member) {
+        return log.kind() == Kind.LOG
+                && !member.isDurable()
+                && log.side().isPresent()
+                && log.side().map(Side::origin).equals(member.side().map(Side::origin))
+                && Timelines.forces(log.timeline()) == Timelines.forces(member.timeline())
+                && log.epoch() <= member.epoch()
+                && log.index() <= member.index();
     }
 
     private static boolean areSeparateGroups(StateCopy own, StateCopy other) {

@@ -762,6 +762,16 @@ public final class GroupRecovery implements MembershipListener {
         return reader.firstLog();
     }
 
+    /**
+     * Like {@link #describe}, for a join request. A log states its origin, which lets a group in memory treat it as
+     * obsolete, unless this node has also retained a state, which may be newer than the group's.
+     */
+    public StateCopy describeForJoin() {
+        return context.phase() == Phase.RECOVERING && retained.index() == 0
+                ? describe().withOrigin(state.lineage().origin())
+                : describe();
+    }
+
     /** Describes this node's copy of the state while it is not a member: its log, or else its retained state. */
     public StateCopy describe() {
         return hasLog() && replicas.own().exists() ? replicas.own() : retained.describe();

@@ -269,7 +269,11 @@ public final class Replicas {
 
     /** Returns true if the state in the models includes all committed entries of this node's log. */
     boolean isOwnLogIncluded() {
-        return state.view().timeline() == own.timeline()
+        long timeline = state.view().timeline();
+        // A group that has changed to memory gets a new timeline whenever it continues automatically.
+        boolean isSameGroup = timeline == own.timeline()
+                || state.stack().isInMemory() && Timelines.forces(timeline) == Timelines.forces(own.timeline());
+        return isSameGroup
                 && state.lastIndex() >= own.index()
                 && state.lineage().termIdAt(own.index()) == termId;
     }

@@ -195,6 +195,11 @@ public final class GroupState implements GroupSnapshot.Source {
                 context.isJoining() ? Kind.LOG : kind, isDurable(), view().timeline(), epoch(), lastIndex());
     }
 
+    /** Like {@link #describe}, with the origin of the group's history. */
+    public StateCopy describeWithOrigin() {
+        return describe().withOrigin(lineage().origin());
+    }
+
     /**
      * Returns a copy of the entries that the protocol of an in-memory group holds beyond the applied state. The last
      * applied index is appended to the tail's progress.

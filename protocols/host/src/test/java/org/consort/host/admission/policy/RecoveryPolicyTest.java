@@ -117,6 +117,12 @@ class RecoveryPolicyTest {
         LOG                   | ACTIVE forces=1            |                 |                  | REFUSE
         LOG forces=1          | ACTIVE forces=1 timeline=2     |                 |                  | REFUSE
         LOG forces=2          | ACTIVE forces=1            |                 |                  | REFUSE
+        LOG size=1            | ACTIVE size=1 timeline=2   |                 |                  | JOIN
+        LOG size=1 origin=2   | ACTIVE size=1 timeline=2   |                 |                  | REFUSE
+        LOG size=1 epoch=2    | ACTIVE size=1 timeline=2   |                 |                  | REFUSE
+        LOG size=1 index=2    | ACTIVE size=1 timeline=2   |                 |                  | REFUSE
+        LOG size=1            | ACTIVE size=1 forces=1     |                 |                  | REFUSE
+        LOG size=1            | ACTIVE size=1 timeline=2 durable |           |                  | REFUSE
         ACTIVE size=3 durable | BLOCKED size=1 forces=1    |                 |                  | REFUSE
         BLOCKED size=3        | ACTIVE size=1              |                 |                  | JOIN
         ACTIVE size=1         | ACTIVE size=2              |                 |                  | JOIN
