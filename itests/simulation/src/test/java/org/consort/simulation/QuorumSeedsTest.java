@@ -27,6 +27,16 @@ class QuorumSeedsTest {
         seeds.forEach(QuorumRuns.DURABLE_SPARSE::pass);
     }
 
+    @Test
+    void idle_group_replaces_a_dead_leader_that_was_falsely_suspected_earlier_in_its_term() {
+        QuorumRuns.SPARSE.pass(2528);
+    }
+
+    @Test
+    void joiner_may_stall_if_its_only_peer_dies_before_it_has_named_the_voters() {
+        QuorumRuns.SPARSE.pass(750);
+    }
+
     /** Regression test: a voter died while another voter, which the majority needed, wanted to leave. */
     @Test
     void dead_voter_is_removed_even_while_another_voter_is_not_allowed_to_leave() {

@@ -317,7 +317,10 @@ final class LeaderElection {
      */
     private void detectLeaderLoss(long nowNanos) {
         MemberId leader = term.leader().orElse(null);
-        if (leader != null && status.isGone(leader) && (!leader.equals(lost) || lostTerm != term.number())) {
+        if (leader != null && !status.isGone(leader)) {
+            // The leader may be lost again in this term, while a quiescent member has no timer that would notice.
+            lostTerm = -1;
+        } else if (leader != null && (!leader.equals(lost) || lostTerm != term.number())) {
             lost = leader;
             lostTerm = term.number();
             dueNanos = Math.min(dueNanos, nowNanos + seniority() * STAGGER_NANOS);

@@ -35,7 +35,8 @@ public record ByVotes(String type, boolean isProven) implements SurvivalPolicy {
                 .toList();
         boolean majority = alive.size() > voters.size() / 2;
         if (view.policy() != View.Policy.STATIC) {
-            return majority || isProven && 2 * alive.size() == voters.size();
+            // A joiner that knows no voters yet is not half of them.
+            return majority || isProven && !voters.isEmpty() && 2 * alive.size() == voters.size();
         }
         long named = alive.stream()
                 .filter(member -> view.quorumOf().contains(member.id().name()))
