@@ -75,21 +75,36 @@ class CrashWhileLeavingDiskTest {
     }
 
     @Test
-    void survivor_does_not_pass_over_a_newer_state_that_a_node_has_retained_beside_its_log() {
+    void survivor_that_still_has_its_log_yields_to_a_newer_retained_state() {
         changeUntilKnownAt("a");
         cluster.cutBoth("a", "b");
         cluster.cutBoth("a", "c");
         cluster.await("the change at b", () -> cluster.group("b").epoch() == 2);
         cluster.submit("b", "newer");
         cluster.kill("c");
-        MemberContext b = HostInternals.member(cluster.group("b")).context();
-        b.execute(() -> b.finish(End.MUST_REJOIN, "planted"));
-        cluster.run(100);
+        endMember("b");
         cluster.start("c");
         cluster.heal();
-        cluster.run(20_000);
-        assertTrue(cluster.group("b").stateDetail().contains("log ends with the change"), cluster.describe());
-        assertEquals(Group.State.BLOCKED, cluster.group("a").state(), cluster.describe());
+        cluster.awaitTogether("a", "b", "c");
+        assertEquals(List.of("kept", "newer"), cluster.history("a").entries);
+    }
+
+    @Test
+    void survivor_whose_member_ends_continues_with_its_retained_state() {
+        changeUntilKnownAt("a");
+        cluster.kill("b");
+        cluster.kill("c");
+        endMember("a");
+        cluster.start("b");
+        cluster.start("c");
+        cluster.awaitTogether("a", "b", "c");
+        assertEquals(List.of("kept"), cluster.history("b").entries);
+    }
+
+    private void endMember(String name) {
+        MemberContext member = HostInternals.member(cluster.group(name)).context();
+        member.execute(() -> member.finish(End.MUST_REJOIN, "planted"));
+        cluster.run(100);
     }
 
     private void changeUntilKnownAt(String name) {

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.base.runtime.DataDirectory;
 import org.consort.host.base.wire.LogPosition;
@@ -119,6 +120,11 @@ public final class RetainedState {
     /** Returns the type of the protocol that the group ran on when the state was retained. */
     public String protocol() {
         return snapshot().map(copy -> copy.head().stack().protocol()).orElse("");
+    }
+
+    /** Returns the stack that the group ran on when the state was retained, or empty if no state is retained. */
+    public Optional<ProtocolStack> stack() {
+        return stage instanceof Ranked ranked ? Optional.of(ranked.head().stack()) : Optional.empty();
     }
 
     public StateCopy describe() {

@@ -199,11 +199,12 @@ public final class Joiner {
             return;
         }
         search.learnFrom(response);
-        switch (response.verdict()) {
+        boolean isObsolete = response.verdict() == JoinResponse.Verdict.WAIT && recovery.supersedes(response.copy());
+        switch (isObsolete ? JoinResponse.Verdict.NOT_IN : response.verdict()) {
             case NOT_IN -> {
                 seed.get().update(Status.NOT_IN, from + " is not in the group either");
                 seed.get().others = response.others();
-                seed.get().copy = response.copy();
+                seed.get().copy = isObsolete ? StateCopy.NONE : response.copy();
             }
             case WAIT -> {
                 seed.get().update(Status.TURNED_AWAY, "wait: " + response.why());
@@ -500,7 +501,13 @@ public final class Joiner {
         if (context.phase() == Phase.READING || crashReports.isReading() || recovery.hasLog()) {
             String why = recovery.hasLog() ? "" : "this node is reading its files: ";
             return new JoinResponse(
-                    JoinResponse.Verdict.WAIT, why + context.status().stateDetail(), "", addresses, 0, List.of(), own);
+                    JoinResponse.Verdict.WAIT,
+                    why + context.status().stateDetail(),
+                    "",
+                    addresses,
+                    0,
+                    List.copyOf(retained.mayHaveState()),
+                    recovery.describeForJoin());
         }
         return new JoinResponse(
                 JoinResponse.Verdict.NOT_IN,

@@ -120,7 +120,7 @@ public final class GroupRecovery implements MembershipListener {
         this.context = context;
         this.state = state;
         this.retained = retained;
-        this.reader = new LogReader(context, storage, retained);
+        this.reader = new LogReader(context, state, storage, retained);
         this.membership = membership;
         this.models = models;
         this.storage = storage;
@@ -762,9 +762,17 @@ public final class GroupRecovery implements MembershipListener {
         return reader.firstLog();
     }
 
+    /** Returns true if another node has only a log, and this node has retained a later state in memory. */
+    public boolean supersedes(StateCopy other) {
+        return other.kind() == StateCopy.Kind.LOG
+                && other.side().isPresent()
+                && !hasLog()
+                && reader.hasRetainedSince(other.timeline(), other.epoch());
+    }
+
     /**
-     * Like {@link #describe}, for a join request. A log states its origin, which lets a group in memory treat it as
-     * obsolete, unless this node has also retained a state, which may be newer than the group's.
+     * Like {@link #describe}, for a join request or response. A log states its origin, which lets a group in memory
+     * treat it as obsolete, unless this node has also retained a state, which may be newer than the group's.
      */
     public StateCopy describeForJoin() {
         return context.phase() == Phase.RECOVERING && retained.index() == 0

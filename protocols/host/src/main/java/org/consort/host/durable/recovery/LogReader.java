@@ -22,6 +22,8 @@ import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.modules.ResolvedStack;
+import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
 import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
@@ -45,12 +47,14 @@ final class LogReader {
     }
 
     private final MemberContext context;
+    private final GroupState state;
     private final LogStorage storage;
     private final RetainedState retained;
     private final Conditions.Source unreadable;
     private volatile FirstLog firstLog = FirstLog.NONE;
 
-    LogReader(MemberContext context, LogStorage storage, RetainedState retained) {
+    LogReader(MemberContext context, GroupState state, LogStorage storage, RetainedState retained) {
+        this.state = state;
         this.retained = retained;
         this.context = context;
         this.storage = storage;
@@ -89,8 +93,13 @@ final class LogReader {
                 unreadable.set("");
                 saved.ifPresent(loader -> loader.passTo(retained));
                 retained.filesRead();
-                preferDisk(found);
-                then.accept(found);
+                Optional<Found> current = found.filter(log -> !hasRetainedSince(
+                        log.last().view().timeline(), log.last().epoch() + 1));
+                if (found.isPresent() && current.isEmpty()) {
+                    storage.ignoreObsoleteLog();
+                }
+                preferDisk(current);
+                then.accept(current);
             });
         } catch (DiskInUseException e) {
             LOG.warn("CONSORT-H407 group={} member={} waits: {}", context.name(), context.self(), e.getMessage());
@@ -109,6 +118,17 @@ final class LogReader {
                 context.execute(() -> context.finish(End.FAILED, why + ", then start the node again"));
             }
         }
+    }
+
+    /** Returns true if this node has retained a state of a group in memory, from the given epoch or a later one. */
+    boolean hasRetainedSince(long timeline, long epoch) {
+        StateCopy own = retained.describe();
+        return own.timeline() == timeline
+                && own.epoch() >= epoch
+                && retained.stack()
+                        .flatMap(state::stackOf)
+                        .filter(ResolvedStack::isInMemory)
+                        .isPresent();
     }
 
     /** Lets a backup or a log take precedence over the state that a suspended or stopped node has left. */

@@ -337,6 +337,11 @@ public final class LogStorage implements LogStore, EpochLog.Owner {
         }
     }
 
+    /** Leaves the log on disk unopened. It is deleted once this node is a member of a group in memory. */
+    public void ignoreObsoleteLog() {
+        isObsolete = true;
+    }
+
     /** Returns true if {@link #dropOlder} has files to delete, even if their protocol instances are already gone. */
     public boolean hasOlder() {
         return older || isObsolete;
