@@ -65,7 +65,7 @@ class OwnModelTest extends ContainerFixture {
                 .matcher(a.run("shell", "lb -s").output());
         assertTrue(bundle.find());
         a.run("shell", "felix:stop " + bundle.group(1)).expect(0);
-        a.run("status").prints("is stopped, so its commands and health checks are missing");
+        a.run("status").prints("is stopped, so its services and health checks are missing");
     }
 
     private static HttpResponse<String> send(Curl call) throws Exception {
