@@ -528,11 +528,12 @@ final class HostedGroup
 
     /**
      * Returns true if the member that has reported this state has ended. The next state may be late, or never come, if
-     * the heap is full.
+     * the heap is full. A member that hangs while it ends counts as blocked.
      */
     private boolean isOutdated(State reported) {
         LocalMember member = local;
         return (reported == State.ACTIVE || reported == State.BLOCKED)
+                && hangs.hang().isEmpty()
                 && (member == null
                         || member.context().hasEnded()
                         || member.context().hasFailed());
