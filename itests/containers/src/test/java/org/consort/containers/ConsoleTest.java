@@ -39,7 +39,7 @@ class ConsoleTest extends ContainerFixture {
             List.of("<img src=x onerror=alert(1)>", "\"'&limit=1#%", "\u202egnp.exe", "W".repeat(250));
 
     @Test
-    void console_follows_a_group_through_a_hang_a_switch_a_crash_and_a_restart() throws Exception {
+    void console_follows_a_group_through_a_switch_a_hang_a_crash_and_a_restart() throws Exception {
         int port = TestHome.freePort();
         // Start the browser first, so that no containers are started if the browser is missing.
         try (Browser browser = new Browser()) {
@@ -56,7 +56,6 @@ class ConsoleTest extends ContainerFixture {
             browser.await("#story", "3 members in a ring, over tcp");
             browser.await("h1", "Healthy, and can tolerate 1 failure");
             assertEquals("Skip to members", browser.press(Keys.TAB).getText());
-            checkHang(browser);
 
             browser.click("#stack label", "quorum");
             browser.click("#stack button", "Switch to quorum over tcp");
@@ -66,6 +65,8 @@ class ConsoleTest extends ContainerFixture {
             browser.click("dialog button", "Close");
             browser.await("#story", "in a quorum led by");
             browser.await("#history", "The group switched to quorum over tcp");
+
+            checkHang(browser);
 
             homes.get(2).signal("KILL");
             browser.await("#story", "2 members in a quorum");
@@ -134,7 +135,7 @@ class ConsoleTest extends ContainerFixture {
                 () -> other.log().substring(seen));
         homes.get(0).signal("CONT");
         browser.await("#history", "a left: the group excluded it");
-        browser.await("#story", "3 members in a ring");
+        browser.await("#story", "3 members in a quorum");
     }
 
     /** Restarts the page's node with an invalid group file, so that it has no group until the file is corrected. */

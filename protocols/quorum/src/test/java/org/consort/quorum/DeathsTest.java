@@ -267,4 +267,22 @@ class DeathsTest {
             assertEquals("0", cluster.at(name).says("kept.bytes"), "at " + name);
         }
     }
+
+    @Test
+    void idle_leader_that_hangs_is_replaced_although_an_earlier_pre_vote_against_it_has_failed() {
+        Cluster cluster = new Cluster(3, Map.of());
+        cluster.run(60);
+        cluster.lose(frame -> true);
+        cluster.run(300, List.of("b", "c"));
+        cluster.lose(frame -> false);
+        cluster.run(2_000, List.of("a"));
+        assertEquals(List.of("a"), cluster.leaders());
+
+        cluster.isolate("a");
+        cluster.suspect("b", "a");
+        cluster.suspect("c", "a");
+        cluster.run(1_000, List.of("b", "c"));
+
+        assertEquals(2, cluster.at("b").view().size());
+    }
 }
