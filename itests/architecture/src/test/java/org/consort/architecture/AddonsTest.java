@@ -40,6 +40,7 @@ class AddonsTest {
             "DeployFolder.java",
             "ForeignBundles.java",
             "ServiceModuleRegistry.java",
+            "StoppedBundles.java",
             // This has an error message for a user who tries to restore an etcd snapshot.
             "BackupFile.java",
             // The API lists the modules that may use its internal packages.

@@ -151,11 +151,10 @@ class HealthTest extends ContainerFixture {
         Await.until(
                 "all surfaces say " + expected,
                 () -> {
-                    seen.put("API", ofJson(Json.parse(get("/v1/health").body()), code));
-                    if (!seen.get("API").equals(expected)) {
+                    seen.put("API and console", ofJson(Json.parse(get("/v1/health").body()), code));
+                    if (!seen.get("API and console").equals(expected)) {
                         return false;
                     }
-                    seen.put("console", ofJson(pulse(), code));
                     seen.put("probes", ofProbes(expected));
                     seen.put("metrics", ofMetrics(code));
                     seen.put("status", ofStatus(code));
@@ -175,11 +174,6 @@ class HealthTest extends ContainerFixture {
                         .filter(problem -> problem.get("code").equals(code))
                         .map(problem -> Severity.valueOf((String) problem.get("severity")))
                         .findFirst());
-    }
-
-    /** Returns the health that the console receives. */
-    private Map<?, ?> pulse() throws Exception {
-        return Json.parse(get("/v1/health").body());
     }
 
     private Verdict ofStatus(String code) throws Exception {

@@ -1,5 +1,7 @@
 package org.consort.commands;
 
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.Lock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,7 @@ final class ProblemCheck {
     private final ProblemCode onFailure;
     private final String name;
     private final Function<List<Group>, List<Problem>> check;
+    private final Lock lock = new ReentrantLock();
     private @Nullable Run last;
 
     /** @param name what the check consists of, in the plural */
@@ -43,13 +46,15 @@ final class ProblemCheck {
     }
 
     /** Returns a run for these groups. It is a new one, unless the last one is recent enough or has not ended. */
-    synchronized Run start(List<Group> groups, long maxAgeNanos) {
+    Run start(List<Group> groups, long maxAgeNanos) {
+lock.lock(); try {
         Run run = last;
         if (run == null || (run.result.isDone() && (run.ageNanos() >= maxAgeNanos || !run.groups.equals(groups)))) {
             run = new Run(groups, System.nanoTime(), CompletableFuture.supplyAsync(() -> check.apply(groups), THREADS));
             last = run;
         }
         return run;
+} finally { lock.unlock(); }
     }
 
     /** One run of the check. */
