@@ -243,6 +243,12 @@ final class HostedGroup
         }
 
         @Override
+        public boolean isOldestInMemory() {
+            return local().filter(LocalMember::hasStateInMemory).isPresent()
+                    && status.view().filter(view -> view.oldest().id().equals(self())).isPresent();
+        }
+
+        @Override
         public void resumeTasks() {
             groupContext.environment().resumeTasks();
         }

@@ -36,6 +36,9 @@ final class Liveness {
         /** Returns false while reads may fail for a good reason: before the first join, when blocked or leaving. */
         boolean shouldRead();
 
+        /** Returns true if this is the oldest member of a group that has state, and keeps it only in memory. */
+        boolean isOldestInMemory();
+
         /** Restarts the threads that a full heap may have ended. */
         void resumeTasks();
 
@@ -102,7 +105,10 @@ final class Liveness {
                     ? Optional.empty()
                     : Optional.of(restartNeeded("the member has ended, although nobody asked it to leave"));
         }
-        return fault().map(why -> wouldLoseState
+        // A handler may block the thread at every member. It may also return, unlike a thread that a full heap has
+        // ended, so one member keeps its copy.
+        boolean keepsCopy = silentChecks >= STUCK_CHECKS && !hasHeapBeenFull.getAsBoolean() && subject.isOldestInMemory();
+        return fault().map(why -> wouldLoseState || keepsCopy
                 ? new Condition(
                         Condition.Kind.MEMBER_STUCK,
                         why + ". This node may have the last copy of the state, which a restart could lose")

@@ -19,6 +19,7 @@ class LivenessTest {
         boolean isSilent;
         boolean shouldRead = true;
         boolean losesReads;
+        boolean isOldestInMemory;
         int calls;
 
         @Override
@@ -29,6 +30,11 @@ class LivenessTest {
         @Override
         public boolean shouldRead() {
             return shouldRead;
+        }
+
+        @Override
+        public boolean isOldestInMemory() {
+            return isOldestInMemory;
         }
 
         @Override
@@ -67,6 +73,16 @@ class LivenessTest {
 
         member.isSilent = false;
         assertEquals(Optional.empty(), after(1));
+    }
+
+    @Test
+    void oldest_member_keeps_its_copy_while_its_thread_may_still_return() {
+        member.isSilent = true;
+        member.isOldestInMemory = true;
+        assertEquals(Optional.of(Kind.MEMBER_STUCK), after(Liveness.STUCK_CHECKS));
+
+        member.wasHeapFull = true;
+        assertEquals(Optional.of(Kind.RESTART_NEEDED), after(1));
     }
 
     @Test
