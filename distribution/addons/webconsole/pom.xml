@@ -18,6 +18,10 @@
       <artifactId>consort-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-commands</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.apache.felix</groupId>
       <artifactId>org.apache.felix.webconsole</artifactId>
       <scope>provided</scope>

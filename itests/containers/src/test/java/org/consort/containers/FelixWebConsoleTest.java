@@ -66,16 +66,19 @@ class FelixWebConsoleTest extends ContainerFixture {
         }
     }
 
-    /** Configures a group whose seed is unreachable, and waits until the list of groups shows the problem. */
+    /** Configures a group whose seed is unreachable, and waits until the page shows the problem. */
     private void awaitProblem(Browser browser, String address) throws Exception {
         homes.get(0).configure("org.consort.group-lost", "name = lost", "seeds = 127.0.0.1:9");
         Await.until(
                 "a group that is not found stands out",
                 () -> {
                     browser.open("http://" + address + "consort");
-                    return browser.text("#groups .ui-state-error").startsWith("JOINING: no member found");
+                    return browser.text("#problems").matches("(?s).*not ready lost .*no member found.*");
                 },
-                () -> browser.text("#groups"));
+                () -> browser.text("body"));
+        assertEquals("This node is not ready.", browser.text("#health.ui-state-error"));
+        browser.await("#groups", "lost JOINING");
+        browser.screenshot("felix");
     }
 
     /** Requests the console's bundle list and returns the HTTP status, or 0 if the port is closed. */

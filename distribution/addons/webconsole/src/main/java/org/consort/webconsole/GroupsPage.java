@@ -5,17 +5,19 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collector;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.felix.webconsole.servlet.AbstractServlet;
 import org.apache.felix.webconsole.servlet.ServletConstants;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.Member;
 import org.consort.View;
-import org.consort.internal.osgi.OpenGroup;
+import org.consort.commands.NodeServices;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
@@ -23,13 +25,11 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.owasp.encoder.Encode;
 
 /**
- * A page of the Felix Web Console with the groups of this node: their stacks and members, and links to Consort's
- * console and to their configuration.
+ * A page of the Felix Web Console with the problems of this node and its groups: their stacks and members, and links to
+ * Consort's console and to their configuration.
  */
 @Component(
         service = Servlet.class,
@@ -41,31 +41,25 @@ import org.owasp.encoder.Encode;
 public final class GroupsPage extends AbstractServlet {
 
     private static final long serialVersionUID = 1L;
+    private static final Collector<CharSequence, ?, String> CELLS =
+            Collectors.joining("</td><td>", "<tr><td>", "</td></tr>");
 
-    private final transient List<Group> groups = new CopyOnWriteArrayList<>();
+    private final transient NodeServices node;
     private final transient ConfigurationAdmin configurations;
 
     /** Called by Declarative Services. */
     @Activate
-    public GroupsPage(@Reference ConfigurationAdmin configurations) {
+    public GroupsPage(@Reference NodeServices node, @Reference ConfigurationAdmin configurations) {
+        this.node = node;
         this.configurations = configurations;
-    }
-
-    /** Adds a group to the groups that this page shows. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(OpenGroup open) {
-        groups.add(open.group());
-    }
-
-    /** Removes a group from the groups that this page shows. */
-    public void removeGroup(OpenGroup open) {
-        groups.remove(open.group());
     }
 
     /** Writes the part of the page between the console's header and footer. */
     @Override
     public void renderContent(HttpServletRequest request, HttpServletResponse response) throws IOException {
         PrintWriter out = response.getWriter();
+        writeHealth(node.health().recent(), out);
+        List<Group> groups = node.groups();
         out.printf(
                 "<p class=\"statline ui-state-highlight\">%s</p>%n",
                 groups.isEmpty()
@@ -76,28 +70,48 @@ public final class GroupsPage extends AbstractServlet {
             out.printf("<th class=\"ui-widget-header\">%s</th>", head);
         }
         out.println("</tr></thead><tbody class=\"ui-widget-content\">");
-        groups.stream().sorted(Comparator.comparing(Group::name)).forEach(group -> out.println(row(group)));
+        groups.forEach(group -> out.println(row(group)));
         out.println("</tbody></table>");
+    }
+
+    private static void writeHealth(Health health, PrintWriter out) {
+        out.printf(
+                "<p id=\"health\" class=\"statline %s\">%s</p>%n",
+                health.isHealthy() ? "ui-state-highlight" : "ui-state-error", headline(health));
+        out.println("<table id=\"problems\" class=\"nicetable ui-widget\"><tbody class=\"ui-widget-content\">");
+        for (Health.Problem problem : health.problems()) {
+            String severity = problem.severity().name().toLowerCase(Locale.ROOT).replace('_', ' ');
+            out.println(Stream.of(severity, problem.subject(), problem.message())
+                    .map(Encode::forHtml)
+                    .collect(CELLS));
+        }
+        out.println("</tbody></table>");
+    }
+
+    private static String headline(Health health) {
+        if (!health.isLive()) {
+            return "This node needs a restart.";
+        }
+        if (!health.isReady()) {
+            return "This node is not ready.";
+        }
+        return health.isHealthy() ? "This node is healthy." : "This node is degraded.";
     }
 
     private String row(Group group) {
         String name = Encode.forHtml(group.name());
-        // Show the detail in every state, because an active group can have a problem too, for example another group
-        // with the same name.
-        String state = group.state() + (group.stateDetail().isEmpty() ? "" : ": " + group.stateDetail());
-        boolean isHealthy = group.status().isHealthy();
         String configure = pid(group)
                 .map(pid -> "<a href=\"configMgr/" + Encode.forHtmlAttribute(Encode.forUriComponent(pid))
                         + "\">Configure</a>")
                 .orElse("");
         return List.of(
                         "<a href=\"../../#group=" + name + "\">" + name + "</a>",
-                        (isHealthy ? "<div>" : "<div class=\"ui-state-error\">") + Encode.forHtml(state) + "</div>",
+                        group.state().name(),
                         members(group),
                         Encode.forHtml(group.stack().toString()),
                         configure)
                 .stream()
-                .collect(Collectors.joining("</td><td>", "<tr><td>", "</td></tr>"));
+                .collect(CELLS);
     }
 
     private static String members(Group group) {
