@@ -151,7 +151,9 @@ class HealthTest extends ContainerFixture {
         Await.until(
                 "all surfaces say " + expected,
                 () -> {
-                    seen.put("API and console", ofJson(Json.parse(get("/v1/health").body()), code));
+                    seen.put(
+                            "API and console",
+                            ofJson(Json.parse(get("/v1/health").body()), code));
                     if (!seen.get("API and console").equals(expected)) {
                         return false;
                     }

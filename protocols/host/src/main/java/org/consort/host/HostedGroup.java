@@ -245,7 +245,9 @@ final class HostedGroup
         @Override
         public boolean isOldestInMemory() {
             return local().filter(LocalMember::hasStateInMemory).isPresent()
-                    && status.view().filter(view -> view.oldest().id().equals(self())).isPresent();
+                    && status.view()
+                            .filter(view -> view.oldest().id().equals(self()))
+                            .isPresent();
         }
 
         @Override

@@ -107,7 +107,8 @@ final class Liveness {
         }
         // A handler may block the thread at every member. It may also return, unlike a thread that a full heap has
         // ended, so one member keeps its copy.
-        boolean keepsCopy = silentChecks >= STUCK_CHECKS && !hasHeapBeenFull.getAsBoolean() && subject.isOldestInMemory();
+        boolean keepsCopy =
+                silentChecks >= STUCK_CHECKS && !hasHeapBeenFull.getAsBoolean() && subject.isOldestInMemory();
         return fault().map(why -> wouldLoseState || keepsCopy
                 ? new Condition(
                         Condition.Kind.MEMBER_STUCK,

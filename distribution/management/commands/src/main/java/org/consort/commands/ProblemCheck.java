@@ -1,7 +1,5 @@
 package org.consort.commands;
 
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.Lock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +9,8 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import org.consort.Group;
 import org.consort.Health.Problem;
@@ -47,14 +47,18 @@ final class ProblemCheck {
 
     /** Returns a run for these groups. It is a new one, unless the last one is recent enough or has not ended. */
     Run start(List<Group> groups, long maxAgeNanos) {
-lock.lock(); try {
-        Run run = last;
-        if (run == null || (run.result.isDone() && (run.ageNanos() >= maxAgeNanos || !run.groups.equals(groups)))) {
-            run = new Run(groups, System.nanoTime(), CompletableFuture.supplyAsync(() -> check.apply(groups), THREADS));
-            last = run;
+        lock.lock();
+        try {
+            Run run = last;
+            if (run == null || (run.result.isDone() && (run.ageNanos() >= maxAgeNanos || !run.groups.equals(groups)))) {
+                run = new Run(
+                        groups, System.nanoTime(), CompletableFuture.supplyAsync(() -> check.apply(groups), THREADS));
+                last = run;
+            }
+            return run;
+        } finally {
+            lock.unlock();
         }
-        return run;
-} finally { lock.unlock(); }
     }
 
     /** One run of the check. */

@@ -72,9 +72,9 @@ record UpgradeCommand(Path base, Path home, CommandLine line) {
         try (Installation installation = new Installation(base, link)) {
             installation.unpack(Path.of(line.operands(1).get(0)).toAbsolutePath());
             // This check comes last, because the node then holds back some jobs.
-        if (restarted.isPresent() && !line.has("--force")) {
-            HandOver.refuseIfWorkIsLost(home);
-        }
+            if (restarted.isPresent() && !line.has("--force")) {
+                HandOver.refuseIfWorkIsLost(home);
+            }
             boolean isFinished = install(installation, restarted, wasHealthy, wait);
             installation.commit();
             report(link, others);

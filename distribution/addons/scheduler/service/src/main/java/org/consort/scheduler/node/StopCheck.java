@@ -1,8 +1,8 @@
 package org.consort.scheduler.node;
 
-import java.util.Optional;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -35,7 +35,8 @@ final class StopCheck {
     /** Tells the operator why jobs are held back, if they are. May be called from any thread. */
     Optional<String> notice() {
         return System.nanoTime() - holdsUntilNanos < 0
-                ? Optional.of("takes no job with one attempt for a minute, because a command was about to stop this node")
+                ? Optional.of(
+                        "takes no job with one attempt for a minute, because a command was about to stop this node")
                 : Optional.empty();
     }
 
