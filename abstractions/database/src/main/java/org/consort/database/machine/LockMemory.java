@@ -60,7 +60,7 @@ final class LockMemory {
     CompletableFuture<Outcome<ByteBuffer>> submitLock(DatabaseStateMachine at, LockRequest request, ByteBuffer entry) {
         boolean isReserved = request.scopes().size() == 1
                 && Limits.isReserved(request.scopes().get(0).table());
-        long weight = request.scopes().size() + entry.remaining() / Limits.SCOPE_BYTES;
+        long weight = (long) request.scopes().size() + entry.remaining() / Limits.SCOPE_BYTES;
         return submit(at, isReserved ? Kind.RESERVED_LOCKS : Kind.LOCKS, LOCK_BYTES + weight * SCOPE_BYTES, entry);
     }
 
