@@ -1,12 +1,13 @@
 package org.consort.containers;
 
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,6 +15,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.consort.launcher.client.ContainerProcess;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -91,16 +93,25 @@ class FullHeapTest extends ContainerFixture {
         Path draft = Files.writeString(folder.resolve("fill"), String.valueOf(20 + random.nextInt(1200)));
         Files.move(draft, order, StandardCopyOption.ATOMIC_MOVE);
         Await.elapse(Duration.ofMillis(random.nextInt(500)));
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> edit(home, 2 * seed - 1);
             case 1 -> client.sendAsync(message(), HttpResponse.BodyHandlers.discarding());
             // Like a probe of Kubernetes, this request opens a connection.
             case 2 ->
                 HttpClient.newHttpClient()
                         .sendAsync(request("/health/live").build(), HttpResponse.BodyHandlers.discarding());
+            case 3 -> probeRepeatedly();
             default -> {}
         }
         Await.until("a heap with room", () -> !Files.exists(order), home::log);
+    }
+
+    /** Keeps Jetty's selector busy, so that it often runs out of memory itself. */
+    private void probeRepeatedly() {
+        for (int i = 0; i < 30; i++) {
+            client.sendAsync(request("/health/live").build(), HttpResponse.BodyHandlers.discarding());
+            Await.elapse(Duration.ofMillis(20));
+        }
     }
 
     /** Changes the secret and the group's file. Returns {@link #HEALED}, or what the node reports instead. */
@@ -118,11 +129,21 @@ class FullHeapTest extends ContainerFixture {
             Await.elapse(Duration.ofMillis(100));
         }
         String health = get("/health/healthy");
-        assertTrue(
-                health.startsWith("503"),
-                () -> "seed " + seed + ": the node neither works nor says so: " + health + get(GROUP + "/security")
-                        + get(GROUP + "/stack") + send(message()) + home.log());
+        if (!health.startsWith("503")) {
+            String threads = threadDump(home);
+            fail("seed " + seed + ": the node neither works nor says so: " + health + get(GROUP + "/security")
+                    + get(GROUP + "/stack") + send(message()) + home.status() + threads + home.log());
+        }
         return health;
+    }
+
+    private static String threadDump(TestHome home) throws IOException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        long pid = ContainerProcess.in(home.folder()).orElseThrow().pid();
+        Process dump = new ProcessBuilder(jcmd, String.valueOf(pid), "Thread.print")
+                .redirectErrorStream(true)
+                .start();
+        return new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     private Path writeSecret(int number) throws IOException {

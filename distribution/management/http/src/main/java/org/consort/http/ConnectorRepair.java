@@ -7,6 +7,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.UnaryOperator;
 import org.consort.Health;
 import org.consort.internal.Daemons;
 import org.consort.internal.FullHeap;
@@ -19,23 +21,32 @@ import org.eclipse.jetty.util.component.LifeCycle;
 import org.slf4j.Logger;
 
 /**
- * Restarts Jetty's connector if it does not answer after a full heap. Jetty does not replace a selector or an acceptor
+ * Replaces Jetty's connector if it does not answer after a full heap. Jetty does not replace a selector or an acceptor
  * that has run out of memory, and a node whose probes get no answer is restarted, even if it has the last copy of a
- * state.
+ * state. Restarting the old connector is not enough: it would still count the connections that its selector has lost.
  */
 final class ConnectorRepair implements ProblemSource {
 
     private static final Logger LOG = PlainTextLogger.of(ConnectorRepair.class);
 
     private static final long IDLE_MILLIS = 60_000;
+    private static final long RETRY_MILLIS = 500;
     private static final int ANSWER_MILLIS = 4_000;
 
     private final HeapSensor heap = new HeapSensor();
     private final Thread thread = Daemons.create(FullHeap.retrying(this::run), "consort-http-repair");
 
+    private final ReentrantLock replacing = new ReentrantLock();
+    private final UnaryOperator<ServerConnector> successor;
     private volatile Optional<ServerConnector> connector = Optional.empty();
-    private volatile boolean isBroken;
+    private boolean isCheckDue;
+    private volatile boolean isSilent;
     private volatile boolean isClosed;
+
+    /** @param successor creates a stopped connector with the settings of the given one */
+    ConnectorRepair(UnaryOperator<ServerConnector> successor) {
+        this.successor = successor;
+    }
 
     void start() {
         thread.start();
@@ -45,14 +56,20 @@ final class ConnectorRepair implements ProblemSource {
         connector = Optional.of(started);
     }
 
+    /** No connector is started after this method has returned. */
     void close() {
-        isClosed = true;
         thread.interrupt();
+        replacing.lock();
+        try {
+            isClosed = true;
+        } finally {
+            replacing.unlock();
+        }
     }
 
     @Override
     public List<Health.Problem> problems() {
-        return isBroken
+        return isSilent
                 ? List.of(ProblemCode.COMPONENT_WAITING.of(
                         "org.consort.http",
                         "the HTTP server does not answer after a full heap: if this persists, restart this node"))
@@ -62,8 +79,11 @@ final class ConnectorRepair implements ProblemSource {
     private void run() {
         try {
             while (!isClosed) {
-                if (heap.awaitRecovery(isBroken ? ANSWER_MILLIS : IDLE_MILLIS) || isBroken) {
-                    connector.ifPresent(this::repair);
+                // The flag outlasts a check that runs out of memory.
+                isCheckDue |= heap.awaitRecovery(isCheckDue ? RETRY_MILLIS : IDLE_MILLIS);
+                if (isCheckDue) {
+                    connector.ifPresent(this::check);
+                    isCheckDue = isSilent;
                 }
             }
         } catch (InterruptedException e) {
@@ -71,21 +91,33 @@ final class ConnectorRepair implements ProblemSource {
         }
     }
 
-    private void repair(ServerConnector current) {
+    /** Replaces the connector if it is broken. The problem lasts until a later check gets an answer. */
+    void check(ServerConnector current) {
+        // Felix HTTP may not have started the first connector yet.
+        isSilent = (isSilent || current.isStarted()) && !answers(current);
         // A connector at its limit of connections accepts none on purpose.
-        isBroken = (isBroken || current.isStarted()) && !answers(current) && current.isAccepting();
-        if (isBroken && !isClosed) {
-            LOG.warn("the HTTP server is restarted, because it does not answer after a full heap");
+        if (isSilent && (!current.isStarted() || current.isAccepting() || DeadSelectors.existIn(current))) {
+            replacing.lock();
             try {
-                LifeCycle.stop(current);
-                if (!isClosed) {
-                    LifeCycle.start(current);
+                if (!isClosed && current.getServer().isStarted()) {
+                    replace(current);
                 }
-                isBroken = false;
             } catch (RuntimeException e) {
                 LOG.warn("the HTTP server can't be restarted, and tries again: {}", e.toString());
+            } finally {
+                replacing.unlock();
             }
         }
+    }
+
+    private void replace(ServerConnector broken) {
+        LOG.warn("the HTTP server is restarted, because it does not answer after a full heap");
+        LifeCycle.stop(broken);
+        broken.getServer().removeConnector(broken);
+        ServerConnector next = successor.apply(broken);
+        watch(next);
+        next.getServer().addConnector(next);
+        LifeCycle.start(next);
     }
 
     private static boolean answers(ServerConnector connector) {

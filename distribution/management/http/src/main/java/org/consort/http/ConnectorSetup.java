@@ -8,8 +8,9 @@ import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
- * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, the {@link LockingConnectionFactory},
- * the {@link ConnectionOwner} and the {@link HttpListener}, which answers 503 while the server starts or stops.
+ * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, {@link DeadSelectors}, the
+ * {@link LockingConnectionFactory}, the {@link ConnectionOwner} and the {@link HttpListener}, which answers 503 while
+ * the server starts or stops.
  *
  * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory
  * takes the existing connector from the server, and returns it with the additions.
@@ -36,8 +37,7 @@ final class ConnectorSetup implements ConnectorFactory {
                 connector.getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration();
         http.addCustomizer(listener);
         http.addCustomizer(ConnectionOwner::attach);
-        limit.install(connector);
-        AcceptedSockets.install(connector);
+        install(connector, limit);
         server.removeConnector(connector);
         // A connection factory can be added only to a stopped connector. Felix HTTP starts the connector again.
         LifeCycle.stop(connector);
@@ -45,5 +45,28 @@ final class ConnectorSetup implements ConnectorFactory {
         connector.addConnectionFactory(new LockingConnectionFactory(http));
         repair.watch(connector);
         return connector;
+    }
+
+    /** Creates a stopped connector with the address, the settings and the additions of another one. */
+    static ServerConnector successor(ServerConnector old, ConnectionLimit limit) {
+        HttpConfiguration http =
+                old.getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration();
+        ServerConnector next = new ServerConnector(
+                old.getServer(),
+                old.getAcceptors(),
+                old.getSelectorManager().getSelectorCount(),
+                new LockingConnectionFactory(http));
+        next.setHost(old.getHost());
+        next.setPort(old.getPort());
+        next.setIdleTimeout(old.getIdleTimeout());
+        next.setAcceptQueueSize(old.getAcceptQueueSize());
+        install(next, limit);
+        return next;
+    }
+
+    private static void install(ServerConnector connector, ConnectionLimit limit) {
+        limit.install(connector);
+        AcceptedSockets.install(connector);
+        DeadSelectors.install(connector);
     }
 }

@@ -46,7 +46,7 @@ public final class Server {
     private final ApiServlet servlet;
     private final BundleContext bundles;
     private final HttpListener listener;
-    private final ConnectorRepair repair = new ConnectorRepair();
+    private final ConnectorRepair repair;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
     /**
@@ -66,6 +66,7 @@ public final class Server {
         this.settings = HttpSettings.of(Map.copyOf(ConfigurationVersion.checkedSettings(bundles, configuration)));
         this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
+        this.repair = new ConnectorRepair(broken -> ConnectorSetup.successor(broken, connections));
         TokenFile tokens = TokenFile.read(
                 InitialToken.in(InitialToken.place(settings, bundles)),
                 "org.consort.http",
