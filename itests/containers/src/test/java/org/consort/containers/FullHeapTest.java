@@ -7,7 +7,6 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -103,7 +102,7 @@ class FullHeapTest extends ContainerFixture {
             case 3 -> probeRepeatedly();
             default -> {}
         }
-        Await.until("a heap with room", () -> !Files.exists(order), home::log);
+        Await.until("a heap with room", () -> !Files.exists(order), () -> printThreadsAndLog(home));
     }
 
     /** Keeps Jetty's selector busy, so that it often runs out of memory itself. */
@@ -130,20 +129,22 @@ class FullHeapTest extends ContainerFixture {
         }
         String health = get("/health/healthy");
         if (!health.startsWith("503")) {
-            String threads = threadDump(home);
-            fail("seed " + seed + ": the node neither works nor says so: " + health + get(GROUP + "/security")
-                    + get(GROUP + "/stack") + send(message()) + home.status() + threads + home.log());
+            fail("seed " + seed + ": the node neither works nor says so: " + printThreadsAndLog(home) + health
+                    + get(GROUP + "/security") + get(GROUP + "/stack") + send(message()) + home.status());
         }
         return health;
     }
 
-    private static String threadDump(TestHome home) throws IOException {
+    /** Returns a note for the failure's message, for which the texts are too long. */
+    private static String printThreadsAndLog(TestHome home) throws IOException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         long pid = ContainerProcess.in(home.folder()).orElseThrow().pid();
         Process dump = new ProcessBuilder(jcmd, String.valueOf(pid), "Thread.print")
                 .redirectErrorStream(true)
                 .start();
-        return new String(dump.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        dump.getInputStream().transferTo(System.out);
+        System.out.println(home.log());
+        return "(the test's output has the node's threads and log) ";
     }
 
     private Path writeSecret(int number) throws IOException {
