@@ -81,7 +81,11 @@ class FullHeapTest extends ContainerFixture {
     }
 
     private void start(TestHome home) throws Exception {
-        home.run("start", "--wait", "60").expect(0);
+        // The parallel collector of the other tests can take over a minute to give up on the last bytes of the heap.
+        ConsortScript.program("start", "--home", home.folder(), "--wait", "60")
+                .env("CONSORT_OPTS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC")
+                .run()
+                .expect(0);
         Await.until("a healthy node", () -> get("/health/healthy").startsWith("200"), home::log);
     }
 
