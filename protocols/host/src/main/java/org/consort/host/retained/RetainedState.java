@@ -124,7 +124,10 @@ public final class RetainedState {
 
     /** Returns the stack that the group ran on when the state was retained, or empty if no state is retained. */
     public Optional<ProtocolStack> stack() {
-        return stage instanceof Ranked ranked ? Optional.of(ranked.head().stack()) : Optional.empty();
+        return stage instanceof Ranked ranked
+                ? saved().map(SavedCopy::stack)
+                        .or(() -> Optional.of(ranked.head().stack()))
+                : Optional.empty();
     }
 
     public StateCopy describe() {

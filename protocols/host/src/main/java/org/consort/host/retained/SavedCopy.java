@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.consort.Member;
+import org.consort.ProtocolStack;
 import org.consort.View;
 import org.consort.host.base.wire.CrashReport;
 import org.consort.host.base.wire.StateCopy;
@@ -63,6 +64,7 @@ public final class SavedCopy {
 
     private final String self;
     private final GroupSnapshot.Head head;
+    private final ProtocolStack configured;
     private final Parting parting;
     private final long origin;
     private final long savedMillis;
@@ -77,16 +79,26 @@ public final class SavedCopy {
     /** True if a member of the copy's view has shown that it still has its record of that view, or of a later one. */
     private boolean isRemembered;
 
+    private boolean supersedesLog;
+
     /**
      * @param self the name of the node that has saved the copy
-     * @param head the head of the snapshot, with the stack on which this node would continue
+     * @param head the head of the snapshot
+     * @param configured the stack on which this node would bootstrap the group
      * @param origin the origin of the copy's lineage, or {@link Lineage#UNKNOWN}
      * @param savedMillis when the copy was saved, by this machine's clock
      */
     public SavedCopy(
-            String self, GroupSnapshot.Head head, Parting parting, long origin, long savedMillis, Files files) {
+            String self,
+            GroupSnapshot.Head head,
+            ProtocolStack configured,
+            Parting parting,
+            long origin,
+            long savedMillis,
+            Files files) {
         this.self = self;
         this.head = head;
+        this.configured = configured;
         this.parting = parting;
         this.origin = origin;
         this.savedMillis = savedMillis;
@@ -107,8 +119,24 @@ public final class SavedCopy {
         return files;
     }
 
+    /** Returns the head of the snapshot, with the configured stack. */
     GroupSnapshot.Head head() {
-        return head;
+        return head.withStack(configured);
+    }
+
+    /** Returns the stack that the group ran on when the copy was saved. */
+    public ProtocolStack stack() {
+        return head.stack();
+    }
+
+    /** Records that some node still has a log from before the group's change to memory. */
+    public void noteObsoleteLog() {
+        supersedesLog = true;
+    }
+
+    /** Returns true if {@link #noteObsoleteLog} was called. */
+    public boolean supersedesLog() {
+        return supersedesLog;
     }
 
     /** Records in which view a member of another node has ended. Nodes send that before they answer a join request. */

@@ -46,6 +46,7 @@ import org.consort.host.kernel.models.MemberModels;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.LocalSnapshot;
 import org.consort.host.retained.RetainedState;
+import org.consort.host.retained.SavedCopy;
 import org.consort.internal.InvariantViolation;
 import org.consort.internal.PlainTextLogger;
 import org.consort.spi.ByteWriter;
@@ -200,6 +201,9 @@ public final class Joiner {
         }
         search.learnFrom(response);
         boolean isObsolete = response.verdict() == JoinResponse.Verdict.WAIT && recovery.supersedes(response.copy());
+        if (isObsolete) {
+            retained.saved().ifPresent(SavedCopy::noteObsoleteLog);
+        }
         switch (isObsolete ? JoinResponse.Verdict.NOT_IN : response.verdict()) {
             case NOT_IN -> {
                 seed.get().update(Status.NOT_IN, from + " is not in the group either");
@@ -463,6 +467,7 @@ public final class Joiner {
         search.seeds().misconfiguration().ifPresent(why -> context.status().misconfigured(why, nowNanos));
         if (recovery.hasLog()) {
             recovery.refused(search.seeds().misconfiguration().orElse(""));
+            recovery.found(search.seeds().copies());
             return;
         }
         String why = decision.why();

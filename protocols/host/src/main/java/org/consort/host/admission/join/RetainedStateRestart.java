@@ -98,6 +98,10 @@ final class RetainedStateRestart {
                 .isPresent();
     }
 
+    private boolean supersedesLog() {
+        return retained.saved().filter(SavedCopy::supersedesLog).isPresent();
+    }
+
     /**
      * Moves an outdated saved state to a rescue file, if the group would otherwise continue with it, or if it keeps
      * another node from continuing. Returns true if it did so.
@@ -108,7 +112,8 @@ final class RetainedStateRestart {
         boolean isInTheWay = action == Action.WAIT
                 && retained.saved().filter(SavedCopy::hasRunAgain).isPresent()
                 && search.seeds().copies().values().stream().anyMatch(StateCopy::exists);
-        if (forced.isPresent() || !(isInTheWay || action == Action.CONTINUE && isOutdated())) {
+        // An outdated state that supersedes a log stays. Otherwise the log would seem to be the newest copy.
+        if (forced.isPresent() || !(isInTheWay || action == Action.CONTINUE && isOutdated() && !supersedesLog())) {
             return false;
         }
         LOG.warn(
@@ -173,6 +178,14 @@ final class RetainedStateRestart {
             return;
         }
 
+        if (forced.isEmpty() && isOutdated()) {
+            context.explain("no node is in the group. This node's saved state is newer than the logs on disk, but nodes"
+                    + " that have crashed may have acknowledged later entries, which are lost. To continue with the"
+                    + " saved state: consort shell \"stack set " + context.name() + " " + retained.protocol()
+                    + " --force\"");
+            search.pause(context.now());
+            return;
+        }
         Optional<String> formerName = retained.saved()
                 .map(SavedCopy::owner)
                 .filter(name -> forced.isEmpty() && !name.equals(context.self().name()));
@@ -264,7 +277,7 @@ final class RetainedStateRestart {
             redirect.to(transport, "the retained state belongs to a group on transport '" + transport + "'");
             return;
         }
-        Optional<String> refusal = retained.completeRestore(state, head)
+        Optional<String> refusal = retained.completeRestore(state, head.withStack(stackToContinueOn(head.stack())))
                 .or(state::otherTransport)
                 .or(() -> replacement().flatMap(this::replaceProtocol));
         if (refusal.isPresent()) {
@@ -276,6 +289,16 @@ final class RetainedStateRestart {
             return;
         }
         retained.saved().ifPresentOrElse(saved -> use(saved, () -> continueGroup(others)), () -> continueGroup(others));
+    }
+
+    /**
+     * Returns the given stack, unless it is durable and a node has a log from before the change to memory. The group
+     * then stays in memory, because a durable group would refuse that log.
+     */
+    private ProtocolStack stackToContinueOn(ProtocolStack usual) {
+        boolean isDurable =
+                state.stackOf(usual).filter(ResolvedStack::isDurable).isPresent();
+        return isDurable && supersedesLog() ? retained.stack().orElseThrow().over(usual.transport()) : usual;
     }
 
     /**

@@ -27,6 +27,7 @@ import org.consort.host.base.wire.LogPosition;
 import org.consort.host.base.wire.StateCopy;
 import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.durable.recovery.Replicas;
+import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.HostSettings;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.MembershipListener;
@@ -119,6 +120,11 @@ public final class Sponsor implements MembershipListener {
     }
 
     private void answer(MemberId from, NetworkPath path, JoinRequest request, long nowNanos) {
+        if (context.isServing() && !state.stalled().isEmpty() && replicas.isSupersededBy(request.copy())) {
+            // The joiner can continue with its state only when no member is left.
+            context.finish(End.EXCLUDED, "the group has continued without this member");
+            return;
+        }
         remainingCopies.asked(request, nowNanos);
         if (transfers.containsKey(from) && transfers.get(from).isCatchUp) {
             end(from);

@@ -372,7 +372,7 @@ public final class ForcedStackChange {
             return Optional.of(security.onlyOperators(by.name()));
         }
         return stack.transport().equals(currentTransport())
-                ? state.refusalToForce(stack)
+                ? recovery.newerState().or(() -> state.refusalToForce(stack))
                 : Optional.of(
                         "it runs over transport '" + currentTransport() + "', and a forced change keeps the transport");
     }

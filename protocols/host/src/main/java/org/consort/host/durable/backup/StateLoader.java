@@ -47,7 +47,8 @@ public final class StateLoader {
     /**
      * Lets the node retain the newest state, if that has never been used. Any other state goes to a rescue file. Must
      * be called on the group's thread, before the node has been a member. Like a group that is bootstrapped, the group
-     * continues on the configured stack, so that an edit between a stop and a start takes effect.
+     * continues on the configured stack, so that an edit between a stop and a start takes effect. ADR 55 has an
+     * exception.
      */
     public void passTo(RetainedState retained) {
         for (Found each : found) {
@@ -55,7 +56,8 @@ public final class StateLoader {
             Optional<ByteReader> notes = each.notes.filter(any -> isNewest);
             SavedCopy saved = new SavedCopy(
                     notes.map(ByteReader::getText).orElse(""),
-                    each.state.head().withStack(groupContext.status().stack()),
+                    each.state.head(),
+                    groupContext.status().stack(),
                     notes.map(SavedCopy.Parting::read).orElse(SavedCopy.Parting.UNKNOWN),
                     notes.map(ByteReader::getLong).orElse(Lineage.UNKNOWN),
                     each.state.label().orElseThrow().time().toEpochMilli(),

@@ -2,7 +2,9 @@ package org.consort.host.durable.recovery;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -105,6 +107,7 @@ public final class GroupRecovery implements MembershipListener {
     private Destination destination = new Destination("", Long.MIN_VALUE);
     private Optional<MemberId> snapshotSource = Optional.empty();
     private String refusal = "";
+    private Optional<String> newerStateAt = Optional.empty();
 
     public GroupRecovery(
             MemberContext context,
@@ -485,6 +488,7 @@ public final class GroupRecovery implements MembershipListener {
                 : state.isOnDisk() ? "it is catching up" : "it is writing a snapshot";
         String why = Stream.of(
                         replicas.conflict().orElse(""),
+                        newerState().orElse(""),
                         context.conditions().message(Condition.Kind.DISK_FAILING),
                         parked,
                         context.executors().callbacks().lag() ? "it waits for the application's callbacks" : "",
@@ -502,6 +506,21 @@ public final class GroupRecovery implements MembershipListener {
      */
     public void refused(String why) {
         refusal = why.isEmpty() ? "" : "; " + why;
+    }
+
+    /** Takes note of the copies that a round of the search has found at the other nodes, by name. */
+    public void found(Map<String, StateCopy> copies) {
+        newerStateAt = copies.entrySet().stream()
+                .filter(node -> replicas.isSupersededBy(node.getValue()))
+                .map(Map.Entry::getKey)
+                .min(Comparator.naturalOrder());
+    }
+
+    /** Returns the reason why this node's log must not be forced to continue, if another node has a newer state. */
+    public Optional<String> newerState() {
+        return newerStateAt
+                .filter(name -> hasLog())
+                .map(name -> name + " has retained a newer state than the logs on disk: see the status of " + name);
     }
 
     /**

@@ -25,6 +25,7 @@ import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
+import org.consort.host.retained.SavedCopy;
 import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
 
@@ -97,6 +98,7 @@ final class LogReader {
                         log.last().view().timeline(), log.last().epoch() + 1));
                 if (found.isPresent() && current.isEmpty()) {
                     storage.ignoreObsoleteLog();
+                    retained.saved().ifPresent(SavedCopy::noteObsoleteLog);
                 }
                 preferDisk(current);
                 then.accept(current);

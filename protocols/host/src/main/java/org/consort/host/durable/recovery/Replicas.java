@@ -125,6 +125,9 @@ public final class Replicas {
     private long majorityNanos;
     private boolean lacksMajority;
 
+    /** The name of a node whose log is in a later epoch, in which it runs no protocol. */
+    private Optional<String> parkedAhead = Optional.empty();
+
     /** @param admission returns the reason for refusing a node that lacks a module */
     public Replicas(
             MemberContext context,
@@ -385,6 +388,15 @@ public final class Replicas {
         return Optional.ofNullable(contacts.get(id)).filter(Contact::isAccepted).map(contact -> contact.last.sender());
     }
 
+    /** Returns true if another node has retained the given copy from a later epoch than any in this node's log. */
+    public boolean isSupersededBy(StateCopy other) {
+        long lastEpochOnDisk = state.epoch() - (state.stack().isInMemory() ? 1 : 0);
+        return other.kind() == StateCopy.Kind.RETAINED
+                && state.isDurable()
+                && other.timeline() == state.view().timeline()
+                && other.epoch() > lastEpochOnDisk;
+    }
+
     /** Returns true if the given node, which is not a member, may have entries that this node lacks. */
     public boolean mayBeAhead(MemberId node) {
         return state.isDurable() || inLaterEpoch.contains(node);
@@ -452,8 +464,14 @@ public final class Replicas {
             log(found);
         }
         otherLog.set(found);
-        if (lacks != lacksMajority) {
+        Optional<String> ahead = accepted()
+                .filter(other ->
+                        other.activity() == Activity.PARKED && other.copy().epoch() > state.epoch())
+                .map(other -> other.sender().name())
+                .findFirst();
+        if (lacks != lacksMajority || !ahead.equals(parkedAhead)) {
             lacksMajority = lacks;
+            parkedAhead = ahead;
             context.statusChanged();
         }
     }
@@ -499,6 +517,9 @@ public final class Replicas {
      * group may still recover by itself.
      */
     public String forceAdvice() {
+        if (parkedAhead.isPresent() && !state.stalled().isEmpty()) {
+            return ". This node has missed a change of the stack: see the status of " + parkedAhead.get();
+        }
         return lacksMajority && !otherLog.isRaised()
                 ? ". "
                         + oneWayLinks()
