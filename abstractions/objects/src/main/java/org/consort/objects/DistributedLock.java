@@ -152,7 +152,7 @@ public final class DistributedLock implements Lock {
      * three quarters of the suspicion timeout, the release continues in the background.
      *
      * @throws LockLostException if this node has detected that the grant was lost before this call. The hold count is
-     *     still decremented. If the thread has lost several locks, only the release of the last one throws
+     *     still decremented. If the thread has lost several locks of one group, only the release of the last one throws
      * @throws IllegalMonitorStateException if this thread has not acquired the lock
      */
     @Override
@@ -172,9 +172,10 @@ public final class DistributedLock implements Lock {
         throwIfLost(held.grant());
     }
 
-    private static boolean hasLostAnother() {
-        return HELD.get().values().stream()
-                .anyMatch(other -> other.grant().hold().loss().isPresent());
+    private boolean hasLostAnother() {
+        return HELD.get().entrySet().stream()
+                .anyMatch(other -> other.getKey().group().equals(id.group())
+                        && other.getValue().grant().hold().loss().isPresent());
     }
 
     /**
