@@ -53,7 +53,7 @@ final class InteractiveTransactions {
      * runs again if they have.
      */
     <T> CompletableFuture<Outcome<T>> transact(TransactionContext.Body<T> body) {
-        return withCallerFuture(end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
+        return withCallerFuture(false, end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
     }
 
     /**
@@ -64,14 +64,14 @@ final class InteractiveTransactions {
      *     when the caller's bundle has stopped
      */
     private <T> CompletableFuture<Outcome<T>> withCallerFuture(
-            Consumer<CompletableFuture<Outcome<T>>> work, Runnable onAbandoned) {
+            boolean takesLocks, Consumer<CompletableFuture<Outcome<T>>> work, Runnable onAbandoned) {
         Optional<DatabaseStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return api.notYet();
         }
         CompletableFuture<Outcome<T>> end = at.get().context().future();
-        if (!open.admit(at.get().context(), end)) {
-            end.complete(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "this node has too many open transactions"));
+        if (!open.admit(at.get().context(), takesLocks, end)) {
+            end.complete(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "this node has too many open transactions" + (takesLocks ? " with locks" : "")));
             return end;
         }
         try {
@@ -209,7 +209,7 @@ final class InteractiveTransactions {
      */
     <T> CompletableFuture<Outcome<T>> transact(LockRequest locks, TransactionContext.Body<T> body) {
         CompletableFuture<Void> abandoned = new CompletableFuture<>();
-        return withCallerFuture(end -> lock(locks, body, end, abandoned), () -> abandoned.complete(null));
+        return withCallerFuture(true, end -> lock(locks, body, end, abandoned), () -> abandoned.complete(null));
     }
 
     private <T> void lock(

@@ -23,7 +23,13 @@ final class OpenTransactions {
     /** A commit has its writes in the recorder, in the transaction and in the log entry. */
     private static final int COPIES = 3;
 
-    private final AtomicLong open = new AtomicLong();
+    /** A transaction that waits for its locks has no snapshot and no recorder yet. */
+    private static final int LOCKING_PER_OPTIMISTIC = 4;
+
+    private final AtomicLong optimistic = new AtomicLong();
+
+    /** Counted apart, so that those that wait for a lock leave room for the transactions of its holder. */
+    private final AtomicLong locking = new AtomicLong();
 
     /** The writes of the bodies that have returned. No further body starts while they exceed the limit. */
     private final AtomicLong returnedBytes = new AtomicLong();
@@ -35,8 +41,9 @@ final class OpenTransactions {
     private final Queue<Runnable> waitingCommits = new ConcurrentLinkedQueue<>();
 
     /** Counts a transaction until its future completes. Returns false if there is no room. */
-    boolean admit(StateMachineContext context, CompletableFuture<?> end) {
-        long limit =
+    boolean admit(StateMachineContext context, boolean takesLocks, CompletableFuture<?> end) {
+        AtomicLong open = takesLocks ? locking : optimistic;
+        long limit = (takesLocks ? LOCKING_PER_OPTIMISTIC : 1) *
                 Math.max(MIN_OPEN, MemoryShare.TRANSACTIONS.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
         if (open.incrementAndGet() > limit) {
             open.decrementAndGet();
