@@ -6,7 +6,7 @@ import java.lang.ref.SoftReference;
 /**
  * Detects that the heap has been full, whichever thread got the error. The JVM clears all soft references before it
  * throws an {@code OutOfMemoryError}. It also clears those that were not used for long, so ask the sensor every few
- * seconds. It may report a heap that was only nearly full.
+ * seconds. It may report a heap that was only nearly full, or that was collected twice after a long rest.
  */
 public final class HeapSensor {
 
@@ -20,6 +20,18 @@ public final class HeapSensor {
     /** Returns true if the heap has been full since this sensor was created. May be called from any thread. */
     public boolean hasBeenFull() {
         return room.get() == null || wasFull;
+    }
+
+    /** Returns true if the heap has been full since this method last returned true. Only one thread may call it. */
+    public boolean hasFilledAgain() {
+        if (room.get() != null) {
+            return false;
+        }
+        wasFull = true;
+        // Keeps the cleared reference from ending the next wait.
+        cleared.poll();
+        room = new SoftReference<>(new Object(), cleared);
+        return true;
     }
 
     /**
@@ -40,13 +52,6 @@ public final class HeapSensor {
         if (room.get() != null) {
             cleared.remove(millis);
         }
-        if (room.get() != null) {
-            return false;
-        }
-        wasFull = true;
-        // Keeps the cleared reference from ending the next wait.
-        cleared.poll();
-        room = new SoftReference<>(new Object(), cleared);
-        return true;
+        return hasFilledAgain();
     }
 }

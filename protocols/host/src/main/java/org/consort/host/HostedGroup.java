@@ -173,7 +173,7 @@ final class HostedGroup
         this.whenLeft = whenLeft;
         this.securityRefresher = new SecurityRefresher(name(), groupContext.security(), groupContext.environment());
         this.hangs = new HangDetector(name(), groupContext.settings().timing().suspicionNanos());
-        this.liveness = new Liveness(name(), new CurrentMember(), new HeapSensor()::hasBeenFull);
+        this.liveness = new Liveness(name(), new CurrentMember(), new HeapSensor()::hasFilledAgain);
         this.ejections = groupContext.settings().rejoinBackoff();
         this.left = callbacks().future();
         this.grace = new LeaveGrace(

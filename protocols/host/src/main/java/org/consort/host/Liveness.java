@@ -15,7 +15,7 @@ import org.slf4j.Logger;
  * read the result.
  *
  * <p>That error can break any thread or library without leaving a trace. So once the heap has been full, the member
- * must prove that it still works by completing reads.
+ * must prove that it still works by completing reads for a minute.
  */
 final class Liveness {
 
@@ -26,6 +26,8 @@ final class Liveness {
      * so that a pause of the whole process counts only once.
      */
     static final int STUCK_CHECKS = 15;
+
+    private static final int PROOF_CHECKS = 60;
 
     /** The member that is checked, in any of its incarnations. */
     interface Subject {
@@ -48,15 +50,16 @@ final class Liveness {
 
     private final String group;
     private final Subject subject;
-    private final BooleanSupplier hasHeapBeenFull;
+    private final BooleanSupplier hasHeapFilled;
 
     private volatile int silentChecks;
     private volatile int checksWithoutRead;
+    private volatile int checksToProve;
     private volatile boolean hasRead;
     private boolean isReported;
 
-    Liveness(String group, Subject subject, BooleanSupplier hasHeapBeenFull) {
-        this.hasHeapBeenFull = hasHeapBeenFull;
+    Liveness(String group, Subject subject, BooleanSupplier hasHeapFilled) {
+        this.hasHeapFilled = hasHeapFilled;
         this.group = group;
         this.subject = subject;
     }
@@ -64,13 +67,17 @@ final class Liveness {
     /** Checks the member. Called once a second. */
     void check() {
         boolean isSilent = subject.isSilent();
-        boolean wasFull = hasHeapBeenFull.getAsBoolean();
+        if (hasHeapFilled.getAsBoolean()) {
+ checksToProve = PROOF_CHECKS;
+}
+        boolean wasFull = checksToProve > 0;
         if (wasFull) {
             subject.resumeTasks();
         }
         boolean mustRead = wasFull && subject.shouldRead();
         boolean isUnproven = mustRead && !hasRead;
         if (mustRead) {
+            checksToProve -= isUnproven ? 0 : 1;
             hasRead = false;
             subject.read().thenRun(() -> hasRead = true);
         }
@@ -105,10 +112,9 @@ final class Liveness {
                     ? Optional.empty()
                     : Optional.of(restartNeeded("the member has ended, although nobody asked it to leave"));
         }
-        // A handler may block the thread at every member. It may also return, unlike a thread that a full heap has
-        // ended, so one member keeps its copy.
-        boolean keepsCopy =
-                silentChecks >= STUCK_CHECKS && !hasHeapBeenFull.getAsBoolean() && subject.isOldestInMemory();
+        // The application may be blocking all members. It may also let them continue, so one keeps its copy, unless a
+        // full heap may have ended its thread.
+        boolean keepsCopy = subject.isOldestInMemory() && (silentChecks < STUCK_CHECKS || checksToProve == 0);
         return fault().map(why -> wouldLoseState || keepsCopy
                 ? new Condition(
                         Condition.Kind.MEMBER_STUCK,

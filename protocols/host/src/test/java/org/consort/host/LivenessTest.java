@@ -86,6 +86,25 @@ class LivenessTest {
     }
 
     @Test
+    void member_that_has_worked_for_a_minute_after_a_full_heap_has_nothing_more_to_prove() {
+        member.wasHeapFull = true;
+        after(1);
+        member.wasHeapFull = false;
+        after(60);
+
+        member.losesReads = true;
+        assertEquals(Optional.empty(), after(100));
+    }
+
+    @Test
+    void oldest_member_keeps_its_copy_while_only_its_reads_fail() {
+        member.wasHeapFull = true;
+        member.losesReads = true;
+        member.isOldestInMemory = true;
+        assertEquals(Optional.of(Kind.MEMBER_STUCK), after(100));
+    }
+
+    @Test
     void after_a_full_heap_a_member_must_complete_reads_unless_it_is_exempt() {
         member.wasHeapFull = true;
         assertEquals(Optional.empty(), after(100));
