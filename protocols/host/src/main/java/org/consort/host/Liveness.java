@@ -68,8 +68,8 @@ final class Liveness {
     void check() {
         boolean isSilent = subject.isSilent();
         if (hasHeapFilled.getAsBoolean()) {
- checksToProve = PROOF_CHECKS;
-}
+            checksToProve = PROOF_CHECKS;
+        }
         boolean wasFull = checksToProve > 0;
         if (wasFull) {
             subject.resumeTasks();

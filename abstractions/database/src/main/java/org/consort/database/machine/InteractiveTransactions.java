@@ -53,7 +53,8 @@ final class InteractiveTransactions {
      * runs again if they have.
      */
     <T> CompletableFuture<Outcome<T>> transact(TransactionContext.Body<T> body) {
-        return withCallerFuture(false, end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
+        return withCallerFuture(
+                false, end -> attempt(Optional.empty(), attempts, new Attempt<>(body, end, end)), () -> {});
     }
 
     /**
@@ -71,7 +72,9 @@ final class InteractiveTransactions {
         }
         CompletableFuture<Outcome<T>> end = at.get().context().future();
         if (!open.admit(at.get().context(), takesLocks, end)) {
-            end.complete(new Outcome.NotExecuted<>(Outcome.Reason.BUSY, "this node has too many open transactions" + (takesLocks ? " with locks" : "")));
+            end.complete(new Outcome.NotExecuted<>(
+                    Outcome.Reason.BUSY,
+                    "this node has too many open transactions" + (takesLocks ? " with locks" : "")));
             return end;
         }
         try {

@@ -43,8 +43,9 @@ final class OpenTransactions {
     /** Counts a transaction until its future completes. Returns false if there is no room. */
     boolean admit(StateMachineContext context, boolean takesLocks, CompletableFuture<?> end) {
         AtomicLong open = takesLocks ? locking : optimistic;
-        long limit = (takesLocks ? LOCKING_PER_OPTIMISTIC : 1) *
-                Math.max(MIN_OPEN, MemoryShare.TRANSACTIONS.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
+        long limit = (takesLocks ? LOCKING_PER_OPTIMISTIC : 1)
+                * Math.max(
+                        MIN_OPEN, MemoryShare.TRANSACTIONS.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
         if (open.incrementAndGet() > limit) {
             open.decrementAndGet();
             return false;

@@ -323,6 +323,7 @@ class AccessMatrixTest {
                     // Make the request look proxied, so that the client does not count as the user who runs this
                     // process.
                     case "getHeader" -> arguments[0].equals("X-Forwarded-For") ? "127.0.0.1" : null;
+                    case "getAttribute", "setAttribute" -> null;
                     default -> throw new AssertionError(method);
                 });
         ApiServlet server = new ApiServlet(NODE, BOUNDS, new AuditLog());
