@@ -40,6 +40,7 @@ class FullHeapTest extends ContainerFixture {
     }
 
     @Test
+    @Tag("full")
     @Tag("soak")
     @Timeout(3600)
     void two_hundred_full_heaps_leave_the_node_working_or_visibly_broken() throws Exception {

@@ -2,6 +2,8 @@ package org.consort.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,8 +28,10 @@ import org.consort.control.machine.ControlFactory;
 import org.consort.quorum.QuorumFactory;
 import org.consort.spi.MemoryShare;
 import org.consort.spi.Settings;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.model.StateMachineContext;
 import org.consort.testkit.sim.Application;
 import org.consort.testkit.sim.ClusterSim;
 import org.consort.testkit.sim.Fault;
@@ -156,12 +160,28 @@ final class DurableScenario implements Application {
                 Model model = wrapped.create(settings, group);
                 return withMachine(model, context -> {
                     context.memory().reportState(bytes);
-                    return model.machine(context);
+                    return model.machine(withoutBudget(context));
                 });
             }
         };
         models = List.of(large);
         return this;
+    }
+
+    /** Keeps a state machine from reporting the true size of its state. */
+    private static StateMachineContext withoutBudget(StateMachineContext context) {
+        return (StateMachineContext) Proxy.newProxyInstance(
+                StateMachineContext.class.getClassLoader(),
+                new Class<?>[] {StateMachineContext.class},
+                (self, method, arguments) -> {
+                    try {
+                        return method.getName().equals("memory")
+                                ? MemoryBudget.NOMINAL
+                                : method.invoke(context, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     @Override

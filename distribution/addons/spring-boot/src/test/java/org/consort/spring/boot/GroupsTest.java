@@ -56,7 +56,11 @@ class GroupsTest {
         Group group = (Group) Proxy.newProxyInstance(
                 Group.class.getClassLoader(),
                 new Class<?>[] {Group.class},
-                (self, method, arguments) -> method.getName().equals("status") ? status : status.state());
+                (self, method, arguments) -> switch (method.getName()) {
+                    case "name" -> "main";
+                    case "status" -> status;
+                    default -> status.state();
+                });
         return new Groups(List.of(group)).status();
     }
 }
