@@ -132,6 +132,21 @@ class CrashWhileLeavingDiskTest {
     }
 
     @Test
+    void survivor_that_is_stopped_just_after_it_has_continued_continues_again() {
+        changeWithoutC();
+        long timeline = cluster.group("a").view().timeline();
+        restart("b", "c");
+        cluster.await("a new timeline", () -> cluster.group("a").view().timeline() != timeline);
+        List.of("b", "c").forEach(name -> cluster.machine(name).kill(true));
+        stop("a");
+
+        restartAll();
+
+        cluster.awaitTogether("a", "b", "c");
+        assertEquals(List.of("kept", "on disk", "newer"), cluster.history("b").entries);
+    }
+
+    @Test
     void new_log_replaces_the_old_one_if_the_stopped_group_returns_to_its_configured_stack() throws IOException {
         cluster.cutBoth("b", "c");
         changeUntilKnownAt("a");

@@ -146,6 +146,13 @@ public final class RetainedState {
                 Optional.empty());
     }
 
+    /** Returns true if there is a copy, and it is known to have this {@linkplain Lineage#origin origin}. */
+    public boolean hasOrigin(long origin) {
+        return origin != Lineage.UNKNOWN
+                && stage instanceof Ranked ranked
+                && saved().map(SavedCopy::origin).orElse(ranked.claim().origin()) == origin;
+    }
+
     /**
      * Lowers this copy's rank to just below a copy that holds all of its entries, for as long as that copy keeps its
      * undelivered tail. A copy's rank never rises, so two nodes can't both conclude that their own copy is the best.

@@ -786,7 +786,10 @@ public final class GroupRecovery implements MembershipListener {
         return other.kind() == StateCopy.Kind.LOG
                 && other.side().isPresent()
                 && !hasLog()
-                && reader.hasRetainedSince(other.timeline(), other.epoch());
+                && reader.hasRetainedSince(
+                        other.timeline(),
+                        other.epoch(),
+                        retained.hasOrigin(other.side().get().origin()));
     }
 
     /**

@@ -27,6 +27,7 @@ import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
 import org.consort.host.retained.SavedCopy;
 import org.consort.internal.PlainTextLogger;
+import org.consort.spi.Timelines;
 import org.slf4j.Logger;
 
 /**
@@ -94,8 +95,11 @@ final class LogReader {
                 unreadable.set("");
                 saved.ifPresent(loader -> loader.passTo(retained));
                 retained.filesRead();
+                // A node that writes a log gives up its retained state, so one that it has is younger than its log.
                 Optional<Found> current = found.filter(log -> !hasRetainedSince(
-                        log.last().view().timeline(), log.last().epoch() + 1));
+                        log.last().view().timeline(),
+                        log.last().epoch() + 1,
+                        retained.index() >= log.last().lastIndex()));
                 if (found.isPresent() && current.isEmpty()) {
                     storage.ignoreObsoleteLog();
                     retained.saved().ifPresent(SavedCopy::noteObsoleteLog);
@@ -122,10 +126,15 @@ final class LogReader {
         }
     }
 
-    /** Returns true if this node has retained a state of a group in memory, from the given epoch or a later one. */
-    boolean hasRetainedSince(long timeline, long epoch) {
+    /**
+     * Returns true if this node has retained a state of a group in memory, from the given epoch or a later one.
+     *
+     * @param isSameHistory whether the timelines may differ, because the group may have continued automatically since
+     */
+    boolean hasRetainedSince(long timeline, long epoch, boolean isSameHistory) {
         StateCopy own = retained.describe();
-        return own.timeline() == timeline
+        return (own.timeline() == timeline
+                        || isSameHistory && Timelines.forces(own.timeline()) == Timelines.forces(timeline))
                 && own.epoch() >= epoch
                 && retained.stack()
                         .flatMap(state::stackOf)
