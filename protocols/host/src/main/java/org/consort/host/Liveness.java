@@ -77,7 +77,7 @@ final class Liveness {
         boolean mustRead = wasFull && subject.shouldRead();
         boolean isUnproven = mustRead && !hasRead;
         if (mustRead) {
-            checksToProve -= isUnproven ? 0 : 1;
+            checksToProve = isUnproven ? checksToProve : checksToProve - 1;
             hasRead = false;
             subject.read().thenRun(() -> hasRead = true);
         }
