@@ -505,7 +505,7 @@ paths:
                   rows:
                     type: array
                     items: { $ref: "#/components/schemas/Row" }
-                  complete: { type: boolean, description: "False if there may be more rows. To continue, set `from` to the last key followed by %00" }
+                  complete: { type: boolean, description: "False if there may be more rows, because of the limit or because the response would be too large. To continue, set `from` to the last key followed by %00" }
         default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/tables/{table}/row:
     parameters:

@@ -3,6 +3,7 @@ package org.consort.commands;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Provisional;
 import org.consort.Receipt;
 
 /**
@@ -16,6 +17,12 @@ import org.consort.Receipt;
 public record ApiResponse(int status, String type, Object content, Map<String, String> headers) {
 
     private static final int OK = 200;
+
+    /** Returns the memory for the bodies of all responses together: see {@code docs/operations/memory-budget.md}. */
+    @Provisional
+    public static int limitBytes() {
+        return (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
+    }
 
     /** A successful response. */
     public static ApiResponse of(Object content) {

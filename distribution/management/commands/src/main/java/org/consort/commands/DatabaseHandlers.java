@@ -116,10 +116,26 @@ final class DatabaseHandlers {
             List<Row> rows = reading.scan(range, limit);
             Map<String, Object> facts = new LinkedHashMap<>();
             facts.put("revision", reading.revision());
-            facts.put("rows", rows.stream().map(DatabaseHandlers::facts).toList());
-            facts.put("complete", rows.size() < limit);
+            List<Map<String, Object>> page = page(rows);
+            facts.put("rows", page);
+            facts.put("complete", page.size() == rows.size() && rows.size() < limit);
             return ApiResponse.of(facts);
         });
+    }
+
+    /** Returns the first row, and as many of the following ones as fit into the memory for responses. */
+    private static List<Map<String, Object>> page(List<Row> rows) {
+        List<Map<String, Object>> page = new ArrayList<>();
+        long roomBytes = ApiResponse.limitBytes();
+        for (Row row : rows) {
+            Map<String, Object> facts = facts(row);
+            roomBytes -= Json.length(facts) + 1;
+            if (roomBytes < 0 && !page.isEmpty()) {
+                break;
+            }
+            page.add(facts);
+        }
+        return page;
     }
 
     private static KeyRange range(Query query) {
@@ -175,7 +191,8 @@ final class DatabaseHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         putKey(facts, row.key());
         facts.put("revision", row.revision());
-        Json.putBytes(facts, row.value());
+        StoredBytes value = StoredBytes.of(row.value());
+        facts.put(value.field(), value);
         return facts;
     }
 

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
@@ -19,11 +20,15 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntPredicate;
+import org.consort.Provisional;
 import org.consort.spi.service.JsonCall;
 
 /** Reads and writes JSON as maps, lists, strings, numbers and booleans. Thread-safe. */
 public final class Json {
 
+    private static final int SMALL_BYTES = 32 << 10;
     private static final int DEEPEST = 16;
     private static final int LONGEST_NUMBER = 64;
     private static final int LONGEST_NAME = 256;
@@ -53,12 +58,66 @@ public final class Json {
     /** Writes a value as UTF-8 JSON. Values of types that JSON does not have are written as strings. */
     public static byte[] write(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
+        write(value, out);
+        return out.toByteArray();
+    }
+
+    /**
+     * Like {@link #write(Object)}, but allocates a large text only after the caller has agreed to its length.
+     *
+     * @return empty if the caller has not agreed
+     */
+    @Provisional
+    public static Optional<byte[]> write(Object value, IntPredicate hasRoom) {
+        Prefix small = new Prefix(SMALL_BYTES, 256);
+        write(value, small);
+        if (small.length > Integer.MAX_VALUE || !hasRoom.test((int) small.length)) {
+            return Optional.empty();
+        } else if (small.length <= SMALL_BYTES) {
+            return Optional.of(small.toByteArray());
+        }
+        Prefix whole = new Prefix((int) small.length, (int) small.length);
+        write(value, whole);
+        return Optional.of(whole.buffer());
+    }
+
+    /** Returns the length of a value's JSON text, in bytes. */
+    static long length(Object value) {
+        Prefix none = new Prefix(0, 0);
+        write(value, none);
+        return none.length;
+    }
+
+    /** Counts all bytes, and keeps them as long as they are within a limit. Jackson writes only arrays. */
+    private static final class Prefix extends ByteArrayOutputStream {
+        private final int limit;
+        private long length;
+
+        Prefix(int limit, int capacity) {
+            super(capacity);
+            this.limit = limit;
+        }
+
+        @Override
+        @SuppressWarnings("UnsynchronizedOverridesSynchronized") // Only one thread uses the stream.
+        public void write(byte[] bytes, int offset, int size) {
+            length += size;
+            if (length <= limit) {
+                super.write(bytes, offset, size);
+            }
+        }
+
+        byte[] buffer() {
+            return buf;
+        }
+    }
+
+    private static void write(Object value, OutputStream out) {
         try (JsonGenerator generator = FACTORY.createGenerator(out)) {
             write(value, generator);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen with an in-memory stream", e);
         }
-        return out.toByteArray();
     }
 
     private static void write(Object value, JsonGenerator out) throws IOException {
@@ -75,6 +134,8 @@ public final class Json {
                 write(each, out);
             }
             out.writeEndArray();
+        } else if (value instanceof StoredBytes bytes) {
+            bytes.write(out);
         } else if (value instanceof Boolean flag) {
             out.writeBoolean(flag);
         } else if (value instanceof Double || value instanceof Float) {

@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -84,14 +85,10 @@ final class Exchange {
         }
         try {
             ServletOutputStream out = response.getOutputStream();
-            byte[] body = Json.write(answer.content());
-            if (responseMemory.hold(body.length)) {
-                BodyWriter.writeHeaders(answer, response, body.length);
-            } else {
-                ApiResponse busy = noMemoryForResponse().response();
-                body = Json.write(busy.content());
-                BodyWriter.writeHeaders(busy, response, body.length);
-            }
+            Optional<byte[]> own = Json.write(answer.content(), responseMemory::hold);
+            ApiResponse sent = own.isPresent() ? answer : noMemoryForResponse().response();
+            byte[] body = own.orElseGet(() -> Json.write(sent.content()));
+            BodyWriter.writeHeaders(sent, response, body.length);
             out.setWriteListener(new BodyWriter(this, out, body));
         } catch (IOException | IllegalStateException e) {
             LOG.debug("a client disconnected before it got its response", e);

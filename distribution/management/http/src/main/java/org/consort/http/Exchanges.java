@@ -12,6 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.commands.ApiRequest;
+import org.consort.commands.ApiResponse;
 
 /**
  * Tracks all requests that the server is processing. Limits the memory for their bodies, and lets the requests finish
@@ -29,7 +30,7 @@ final class Exchanges {
      * The memory pool for all response bodies. It is separate from the pool for requests, so that incomplete requests
      * can't block responses.
      */
-    final Semaphore responseMemory = memory(4);
+    final Semaphore responseMemory = new Semaphore(ApiResponse.limitBytes());
 
     /** The memory pool for the parsed JSON of all requests. */
     private final Semaphore parsedMemory = new Semaphore(ApiRequest.parsedLimitBytes());
