@@ -107,8 +107,9 @@ public final class Conditions implements ListenerHook, ProblemSource {
                         .forEach(id -> listeners
                                 .computeIfAbsent(wanted.bundle, any -> new HashSet<>())
                                 .add(id)));
+        long seenNanos = System.nanoTime();
         Map<String, List<Singleton>> found = singletons.find(listeners);
-        groups.values().forEach(group -> group.decide(found));
+        groups.values().forEach(group -> group.decide(found, seenNanos));
         return !found.isEmpty();
     }
 

@@ -81,6 +81,7 @@ final class GroupConditions implements GroupListener, ProblemSource {
     private volatile List<Problem> singletonProblems = List.of();
 
     private final Lock lock = new ReentrantLock();
+    private final Map<String, Term> terms = new ConcurrentHashMap<>();
     private final Map<String, Registration> candidates = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> withdrawals = CompletableFuture.completedFuture(null);
     private volatile Optional<Problem> failure = Optional.empty();
@@ -117,16 +118,22 @@ final class GroupConditions implements GroupListener, ProblemSource {
      * Enters and leaves elections. Calls must not overlap.
      *
      * @param singletons the singletons of all groups, by the ID of their condition
+     * @param seenNanos when the search for them began
      */
-    void decide(Map<String, List<Singleton>> singletons) {
+    void decide(Map<String, List<Singleton>> singletons, long seenNanos) {
         String prefix = id(group, "leader/");
         candidacies.keySet().removeIf(election -> !singletons.containsKey(prefix + election));
         singletons.forEach((id, members) -> {
             if (id.startsWith(prefix)) {
                 String election = id.substring(prefix.length());
+                Term term = terms.get(election);
                 candidacies
                         .computeIfAbsent(election, any -> new Candidacy(id))
-                        .update(members, leader(election), () -> isContested(election), System.nanoTime());
+                        .update(
+                                term == null ? members : term.correct(members, seenNanos),
+                                leader(election),
+                                () -> isContested(election),
+                                System.nanoTime());
             }
         });
         singletonProblems = candidacies.values().stream()
@@ -234,8 +241,10 @@ final class GroupConditions implements GroupListener, ProblemSource {
                 () -> {
                     ServiceRegistration<?> condition =
                             register("leader/" + election, Map.of("consort.fencing.token", grant.fencingToken()));
+                    terms.put(election, new Term());
                     onChange.run();
                     Blocking.join(over);
+                    terms.remove(election);
                     condition.unregister();
                 },
                 task -> Daemons.start(task, "consort-leader-condition-" + election));

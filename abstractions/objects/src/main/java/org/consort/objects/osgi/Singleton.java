@@ -11,8 +11,10 @@ package org.consort.objects.osgi;
 record Singleton(String name, String identity, State state, String cause, Runnable restart) {
 
     enum State {
-        /** It lacks nothing but the leadership, or is being activated. */
+        /** It lacks nothing but the leadership. */
         STARTABLE,
+        /** It is being activated, unless Declarative Services has given up without recording a failure. */
+        SATISFIED,
         /** It is activated when its service is first used, and that has not happened yet. */
         OFFERED,
         ACTIVE,

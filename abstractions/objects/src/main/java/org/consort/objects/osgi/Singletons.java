@@ -107,7 +107,7 @@ final class Singletons {
         State state = switch (component.state) {
             case ComponentConfigurationDTO.FAILED_ACTIVATION -> State.FAILED;
             case ComponentConfigurationDTO.ACTIVE -> State.ACTIVE;
-            case ComponentConfigurationDTO.SATISFIED -> description.immediate ? State.STARTABLE : State.OFFERED;
+            case ComponentConfigurationDTO.SATISFIED -> description.immediate ? State.SATISFIED : State.OFFERED;
             default -> missing.isEmpty() ? State.STARTABLE : State.WAITING;
         };
         return new Singleton(
