@@ -11,33 +11,20 @@ import org.apache.felix.http.jetty.ConnectorFactory;
 import org.consort.commands.NodeServices;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
-import org.consort.internal.osgi.ConfigurationVersion;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ManagedService;
-import org.osgi.service.component.annotations.Activate;
-import org.osgi.service.component.annotations.Component;
-import org.osgi.service.component.annotations.ConfigurationPolicy;
-import org.osgi.service.component.annotations.Deactivate;
-import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.component.annotations.ReferenceCardinality;
-import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.servlet.whiteboard.Preprocessor;
 
 /**
- * The HTTP API of this node, configured by {@code org.consort.http}: a servlet that answers requests, and an access
- * filter that checks each request before it reaches this or any other servlet. Both are registered with Felix HTTP
- * through the HTTP Whiteboard.
+ * The HTTP API of this node, with one set of settings: a servlet that answers requests, and an access filter that
+ * checks each request before it reaches this or any other servlet. Both are registered with Felix HTTP through the HTTP
+ * Whiteboard.
  */
-@Component(
-        service = Server.class,
-        immediate = true,
-        configurationPid = "org.consort.http",
-        configurationPolicy = ConfigurationPolicy.REQUIRE)
-public final class Server {
+final class Server {
 
     private final HttpSettings settings;
     private final AuditLog audit = new AuditLog();
@@ -49,21 +36,14 @@ public final class Server {
     private final ConnectorRepair repair;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
-    /**
-     * Reads the configuration.
-     *
-     * @param felix Felix HTTP, which opens its port when it is configured. Until then, the launcher answers probes
-     * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups
-     *     without credentials
-     */
-    @Activate
-    public Server(
+    /** @param felix Felix HTTP, which opens its port when it is configured. Until then, the launcher answers probes */
+    Server(
             BundleContext bundles,
-            @Reference NodeServices node,
-            @Reference ConfigurationAdmin configurations,
-            @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
-            Map<String, Object> configuration) {
-        this.settings = HttpSettings.of(Map.copyOf(ConfigurationVersion.checkedSettings(bundles, configuration)));
+            NodeServices node,
+            ConfigurationAdmin configurations,
+            ManagedService felix,
+            HttpSettings settings) {
+        this.settings = settings;
         this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.repair = new ConnectorRepair(broken -> ConnectorSetup.successor(broken, connections));
@@ -77,13 +57,12 @@ public final class Server {
     }
 
     /** Passes a group whose OSGi service has been registered to the API servlet. */
-    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public void addGroup(OpenGroup open) {
+    void addGroup(OpenGroup open) {
         servlet.add(open.group());
     }
 
     /** Removes a group whose OSGi service has been unregistered from the API servlet. */
-    public void removeGroup(OpenGroup open) {
+    void removeGroup(OpenGroup open) {
         servlet.remove(open.group());
     }
 
@@ -93,8 +72,7 @@ public final class Server {
      *
      * @throws IllegalStateException if the server can't listen at its address
      */
-    @Activate
-    public void open() throws IOException {
+    void open() throws IOException {
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
         registrations.add(bundles.registerService(
                 ConnectorFactory.class, new ConnectorSetup(connections, listener, repair), new Hashtable<>()));
@@ -121,8 +99,7 @@ public final class Server {
     }
 
     /** Closes the server, and then unregisters the services that the server used. */
-    @Deactivate
-    public void close() throws IOException {
+    void close() throws IOException {
         repair.close();
         try {
             servlet.close();

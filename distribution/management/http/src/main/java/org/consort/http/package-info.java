@@ -1,7 +1,7 @@
 /**
  * The HTTP API: access to groups by HTTP and JSON, for any language, for {@code curl} and for external test suites.
  *
- * <p>Read {@link org.consort.http.Server} first; {@code docs/reference/http.md} is the manual and
+ * <p>Read {@link org.consort.http.ServerComponent} first; {@code docs/reference/http.md} is the manual and
  * {@code docs/openapi.yaml} the contract, which a test compares with the {@link org.consort.commands.Routes}. A request
  * runs entirely on a thread of the HTTP server. It waits for the group's answers there, and never on a thread of the
  * group.
