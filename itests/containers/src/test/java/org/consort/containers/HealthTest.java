@@ -15,6 +15,8 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.Group.Condition.Kind;
@@ -59,6 +62,18 @@ class HealthTest extends ContainerFixture {
 
     private List<Case> realCauses() {
         return List.of(
+                new Case(
+                        "a mistake in the HTTP server's file",
+                        "CONFIGURATION_REJECTED",
+                        DEGRADED,
+                        () -> edit("http", "prot = 1")),
+                new Case(
+                        "a half-saved group file",
+                        "CONFIGURATION_REJECTED",
+                        DEGRADED,
+                        () -> replace("group-test", before -> "protocol = ring")),
+                new Case("a singleton without its class", "COMPONENT_FAILED", DEGRADED, this::componentWithoutClass),
+                new Case("the console is stopped", "BUNDLE_INACTIVE", DEGRADED, () -> stop("consort-console")),
                 new Case(
                         "a mistyped setting",
                         "CONFIGURATION_REJECTED",
@@ -215,10 +230,14 @@ class HealthTest extends ContainerFixture {
     // The causes
 
     private AutoCloseable edit(String name, String lines) throws IOException {
+        return replace(name, before -> before + lines);
+    }
+
+    private AutoCloseable replace(String name, UnaryOperator<String> change) throws IOException {
         String pid = "org.consort." + name;
         Path file = home.folder().resolve("etc/" + pid + ".cfg");
         String before = Files.exists(file) ? Files.readString(file) : "";
-        home.configure(pid, before + lines);
+        home.configure(pid, change.apply(before));
         return before.isEmpty() ? () -> Files.delete(file) : () -> home.configure(pid, before);
     }
 
@@ -226,6 +245,21 @@ class HealthTest extends ContainerFixture {
     private AutoCloseable component(String version, String condition) throws Exception {
         Path own = Files.createTempDirectory(folder, "component");
         return container.add(Jars.conditional(own, "test-conditional", version, condition))::uninstall;
+    }
+
+    private AutoCloseable componentWithoutClass() throws Exception {
+        Path jar = Jars.conditional(
+                Files.createTempDirectory(folder, "component"), "test-conditional", "1.5", "consort/test/leader/y");
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+            Path description = content.getPath("component.xml");
+            Files.writeString(description, Files.readString(description).replace(".Conditional", ".Missing"));
+        }
+        Bundle bundle = container
+                .bundle("consort-api")
+                .getBundleContext()
+                .installBundle(jar.toUri().toString());
+        bundle.start();
+        return bundle::uninstall;
     }
 
     private AutoCloseable stop(String name) throws Exception {

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Health.Problem;
 import org.consort.View;
@@ -13,6 +14,7 @@ import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
 import org.jspecify.annotations.Nullable;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -48,6 +50,7 @@ public final class DeferredHttpStart implements ProblemSource {
     /** If a group does not form, the server starts after this time, so that users can find out why. */
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private final BundleContext context;
     private final NodeServices node;
     private volatile boolean stopped;
     private volatile boolean over;
@@ -56,6 +59,7 @@ public final class DeferredHttpStart implements ProblemSource {
     /** Starts a thread that waits for the groups to form. */
     @Activate
     public DeferredHttpStart(
+            BundleContext context,
             @Reference(
                             target = "(consort.start=late)",
                             cardinality = ReferenceCardinality.OPTIONAL,
@@ -63,6 +67,7 @@ public final class DeferredHttpStart implements ProblemSource {
                     @Nullable
                     Runnable lateBundles,
             @Reference NodeServices node) {
+        this.context = context;
         this.node = node;
         if (lateBundles == null) {
             // There is nothing to start, because only Consort's own launcher defers bundles.
@@ -80,6 +85,10 @@ public final class DeferredHttpStart implements ProblemSource {
 
     @Override
     public List<Problem> problems() {
+        if (Stream.of(context.getBundles()).noneMatch(bundle -> "consort-http".equals(bundle.getSymbolicName()))) {
+            return List.of(ProblemCode.BUNDLE_INACTIVE.of(
+                    PID, PID + ": the bundle consort-http is missing: install it, or delete this configuration"));
+        }
         return over
                 ? failure.map(why -> ProblemCode.COMPONENT_FAILED.of(PID, PID + ": " + why)).stream()
                         .toList()

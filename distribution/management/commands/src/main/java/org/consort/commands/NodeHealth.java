@@ -29,7 +29,7 @@ public final class NodeHealth {
 
     private final NodeServices node;
     private final Collection<ProblemSource> sources;
-    private final Supplier<Set<String>> configuredGroups;
+    private final Supplier<List<String>> configuredGroups;
     private final ProblemCheck extensions = new ProblemCheck(
             ProblemCode.EXTENSION_NOT_READY, "the health checks of the extensions", this::ofExtensions);
     private final ProblemCheck components =
@@ -37,7 +37,7 @@ public final class NodeHealth {
     private final ProblemCheck missingGroups =
             new ProblemCheck(ProblemCode.GROUP_NOT_OPEN, "the queries of Config Admin", this::ofMissingGroups);
 
-    NodeHealth(NodeServices node, Collection<ProblemSource> sources, Supplier<Set<String>> configuredGroups) {
+    NodeHealth(NodeServices node, Collection<ProblemSource> sources, Supplier<List<String>> configuredGroups) {
         this.node = node;
         this.sources = sources;
         this.configuredGroups = configuredGroups;
@@ -73,12 +73,17 @@ public final class NodeHealth {
     }
 
     private List<Problem> ofMissingGroups(List<Group> open) {
-        Set<String> missing = new TreeSet<>(configuredGroups.get());
+        List<String> configured = configuredGroups.get();
+        Set<String> missing = new TreeSet<>(configured);
         if (missing.isEmpty() && open.isEmpty()) {
             return List.of(ProblemCode.GROUP_NOT_OPEN.of(
                     "org.consort.group",
                     "no group is configured",
                     "not in any group yet; groups are configured in etc/org.consort.group-NAME.cfg"));
+        }
+        if (open.size() >= configured.size()) {
+            // A group keeps running if an edit of its name is rejected.
+            return List.of();
         }
         open.forEach(group -> missing.remove(group.name()));
         return missing.stream()

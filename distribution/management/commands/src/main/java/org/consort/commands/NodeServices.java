@@ -8,13 +8,11 @@ import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Health;
@@ -210,8 +208,13 @@ public final class NodeServices {
         return settings;
     }
 
-    private Set<String> configuredGroups() {
-        return groupConfigurations().stream().map(NodeServices::nameIn).collect(Collectors.toSet());
+    /** Returns one name for each configuration of a group, also if the configuration lacks it. */
+    private List<String> configuredGroups() {
+        return groupConfigurations().stream()
+                .map(properties -> properties.get("name") == null
+                        ? String.valueOf(properties.get("service.pid"))
+                        : nameIn(properties))
+                .toList();
     }
 
     private static String nameIn(Dictionary<String, Object> properties) {

@@ -1,6 +1,9 @@
 package org.consort.commands;
 
+import java.util.Collection;
+import java.util.Dictionary;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consort.Health.Problem;
@@ -14,7 +17,7 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
 import org.osgi.framework.wiring.BundleRevision;
 
-/** Finds stopped bundles that have health checks. They can't report anything themselves. */
+/** Finds stopped bundles that have health checks or run a part of the node. They can't report anything themselves. */
 final class StoppedBundles {
 
     private static final List<String> CHECKS = List.of(Extension.class.getName(), ProblemSource.class.getName());
@@ -37,7 +40,8 @@ final class StoppedBundles {
                 .filter(bundle -> bundle.getState() == Bundle.RESOLVED
                         && bundle.adapt(BundleStartLevel.class).getStartLevel() <= level
                         && !bundle.getLocation().startsWith("feature:")
-                        && hasChecks(bundle))
+                        && (provides(bundle, CHECKS) || runsPart(bundle))
+                        && !isReplaced(bundle, context))
                 .map(bundle -> "bundle " + bundle.getSymbolicName())
                 .map(name -> ProblemCode.BUNDLE_INACTIVE.of(
                         name,
@@ -45,11 +49,26 @@ final class StoppedBundles {
                 .toList();
     }
 
-    private static boolean hasChecks(Bundle bundle) {
+    /** Protocols, transports and models do not count, because a group that needs one reports it. */
+    private static boolean runsPart(Bundle bundle) {
+        Dictionary<String, String> headers = bundle.getHeaders("");
+        return String.valueOf(bundle.getSymbolicName()).startsWith("consort-")
+                && headers.get("Service-Component") != null
+                && !String.valueOf(headers.get(Constants.IMPORT_PACKAGE)).contains("org.consort.spi.transport")
+                && !provides(bundle, AvailableModules.SERVICES);
+    }
+
+    private static boolean isReplaced(Bundle bundle, BundleContext context) {
+        return Stream.of(context.getBundles())
+                .anyMatch(other -> other.getState() == Bundle.ACTIVE
+                        && Objects.equals(other.getSymbolicName(), bundle.getSymbolicName()));
+    }
+
+    private static boolean provides(Bundle bundle, Collection<String> services) {
         BundleRevision revision = bundle.adapt(BundleRevision.class);
         return revision != null
                 && revision.getDeclaredCapabilities("osgi.service").stream()
                         .anyMatch(service -> service.getAttributes().get(Constants.OBJECTCLASS) instanceof List<?> types
-                                && CHECKS.stream().anyMatch(types::contains));
+                                && services.stream().anyMatch(types::contains));
     }
 }
