@@ -78,7 +78,9 @@ final class MemberInvariants implements Invariants {
     }
 
     private void checkRecovering() {
-        InvariantViolation.check(parts.storage.isDurable(), "a node recovers without a log");
+        // A node whose protocol has failed can't begin a log for a state that it has received.
+        InvariantViolation.check(
+                !state.hasProtocol() || parts.storage.isDurable(), "a protocol recovers without a log");
         InvariantViolation.check(!state.view().contains(context.self()), "a node is in its view, but does not serve");
         InvariantViolation.check(
                 !state.hasProtocol() || parts.epochs.number() == state.epoch(),
