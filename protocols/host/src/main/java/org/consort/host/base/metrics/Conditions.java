@@ -58,6 +58,7 @@ public final class Conditions {
         private final Kind kind;
         private String message = "";
         private long dueNanos = Long.MAX_VALUE;
+        private long calledNanos;
 
         private Source(Kind kind) {
             this.kind = kind;
@@ -77,13 +78,19 @@ public final class Conditions {
          */
         public void setIfLasting(String why) {
             long nowNanos = clock.getAsLong();
+            if (!isRaised() && nowNanos - calledNanos > LASTING_NANOS) {
+                // The process was paused, which says nothing about the situation.
+                dueNanos = Long.MAX_VALUE;
+            }
+            calledNanos = nowNanos;
             dueNanos = why.isEmpty() ? Long.MAX_VALUE : Math.min(dueNanos, nowNanos + LASTING_NANOS);
             set(nowNanos < dueNanos ? "" : why);
         }
 
         /** Makes the next call of {@link #setIfLasting} raise the condition at once, if that call has a message. */
         public void skipDelay() {
-            dueNanos = clock.getAsLong();
+            calledNanos = clock.getAsLong();
+            dueNanos = calledNanos;
         }
 
         public void clear() {
