@@ -26,7 +26,6 @@ import org.osgi.service.servlet.whiteboard.Preprocessor;
  */
 final class Server {
 
-    private final HttpSettings settings;
     private final AuditLog audit = new AuditLog();
     private final AccessFilter filter;
     private final ConnectionLimit connections;
@@ -43,7 +42,6 @@ final class Server {
             ConfigurationAdmin configurations,
             ManagedService felix,
             HttpSettings settings) {
-        this.settings = settings;
         this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.repair = new ConnectorRepair(broken -> ConnectorSetup.successor(broken, connections));
