@@ -85,14 +85,15 @@ public final class DeferredHttpStart implements ProblemSource {
 
     @Override
     public List<Problem> problems() {
-        if (Stream.of(context.getBundles()).noneMatch(bundle -> "consort-http".equals(bundle.getSymbolicName()))) {
-            return List.of(ProblemCode.BUNDLE_INACTIVE.of(
-                    PID, PID + ": the bundle consort-http is missing: install it, or delete this configuration"));
+        if (!over) {
+            return List.of(ProblemCode.COMPONENT_WAITING.of(PID, PID + ": opens when the groups have formed"));
+        } else if (failure.isPresent()) {
+            return List.of(ProblemCode.COMPONENT_FAILED.of(PID, PID + ": " + failure.get()));
         }
-        return over
-                ? failure.map(why -> ProblemCode.COMPONENT_FAILED.of(PID, PID + ": " + why)).stream()
-                        .toList()
-                : List.of(ProblemCode.COMPONENT_WAITING.of(PID, PID + ": opens when the groups have formed"));
+        return Stream.of(context.getBundles()).anyMatch(bundle -> "consort-http".equals(bundle.getSymbolicName()))
+                ? List.of()
+                : List.of(ProblemCode.BUNDLE_INACTIVE.of(
+                        PID, PID + ": the bundle consort-http is missing: install it, or delete this configuration"));
     }
 
     private void startWhenSettled(Runnable lateBundles) {
