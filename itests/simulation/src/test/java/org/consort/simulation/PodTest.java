@@ -53,6 +53,11 @@ class PodTest {
     }
 
     @Test
+    void pod_with_a_new_volume_can_replace_its_vote_as_soon_as_it_is_active() {
+        PodRun.run(1842593115540480L);
+    }
+
+    @Test
     void under_last_survivor_pods_form_a_new_group_although_dns_lists_a_dead_address() {
         startBesideDeadAddress();
         assertTogether("a", "b", "c");

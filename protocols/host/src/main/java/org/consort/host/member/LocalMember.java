@@ -171,7 +171,7 @@ public final class LocalMember {
     }
 
     public void raiseVersionLevels(CompletableFuture<Outcome<List<VersionLevel>>> outcome) {
-        parts.upgrade.raise(outcome);
+        serving.raiseVersionLevels(outcome);
     }
 
     public void changeSeeds(List<String> seeds) {

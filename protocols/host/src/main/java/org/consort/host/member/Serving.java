@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.VersionLevel;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.admission.discovery.PartitionProbe;
@@ -128,7 +129,12 @@ final class Serving implements Role {
 
     /** See {@link org.consort.GroupAdmin#changeVoters}. Refused unless the member has this role. */
     void changeVoters(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
-        voterChanges.begin(remove, add, outcome);
+        voterChanges.whenVotersAreKnown(() -> voterChanges.begin(remove, add, outcome));
+    }
+
+    /** See {@link org.consort.GroupAdmin#raiseVersionLevels}. Refused unless the member has this role. */
+    void raiseVersionLevels(CompletableFuture<Outcome<List<VersionLevel>>> outcome) {
+        voterChanges.whenVotersAreKnown(() -> parts.upgrade.raise(outcome));
     }
 
     @Override

@@ -1,9 +1,11 @@
 package org.consort.host.change.stack;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +48,10 @@ public final class VoterChanges {
             long untilNanos,
             CompletableFuture<Outcome<List<VoterId>>> outcome) {}
 
+    /** An operator's request that waits until this member knows the voters. */
+    private record Deferred(Runnable request, long untilNanos) {}
+
+    private final Queue<Deferred> deferred = new ArrayDeque<>();
     private final MemberContext context;
     private final GroupState state;
     private final Peers peers;
@@ -59,10 +65,30 @@ public final class VoterChanges {
         this.sender = sender;
     }
 
+    /**
+     * Runs a request that depends on the voters. A joiner is active a moment before its leader tells it the voters, so
+     * the request waits for that, with a timeout.
+     */
+    public void whenVotersAreKnown(Runnable request) {
+        deferred.add(new Deferred(request, deadline()));
+        runDeferred(context.now());
+    }
+
+    private void runDeferred(long nowNanos) {
+        while (!deferred.isEmpty()
+                && (!context.isServing() || state.knowsVoters() || nowNanos >= deferred.element().untilNanos())) {
+            deferred.remove().request().run();
+        }
+    }
+
+    private long deadline() {
+        return context.now() + TIMEOUT_FACTOR * context.settings().timing().suspicionNanos();
+    }
+
     /** See {@link org.consort.GroupAdmin#changeVoters}. */
     public void begin(Set<String> remove, Set<String> add, CompletableFuture<Outcome<List<VoterId>>> outcome) {
         List<VoterId> voters = state.voters().ids();
-        if (!context.isServing() || state.isDurable() && voters.isEmpty()) {
+        if (!context.isServing() || !state.knowsVoters()) {
             settle(
                     outcome,
                     new Outcome.NotExecuted<>(
@@ -87,12 +113,11 @@ public final class VoterChanges {
             settle(outcome, new Outcome.NotExecuted<>(Outcome.Reason.REFUSED, refusal.get()));
             return;
         }
-        long timeoutNanos = TIMEOUT_FACTOR * context.settings().timing().suspicionNanos();
         Optional<Runnable> again = state.voters().stage() == VoterSet.Stage.FIXED
                 ? Optional.empty()
                 : Optional.of(() -> begin(remove, add, outcome));
-        request = new Request(again, voters, wanted, context.now() + timeoutNanos, outcome);
-        tick(context.now());
+        request = new Request(again, voters, wanted, deadline(), outcome);
+        advance(context.now());
     }
 
     private Optional<String> refusal() {
@@ -150,11 +175,14 @@ public final class VoterChanges {
         return voters.stream().map(VoterId::name).toList();
     }
 
-    /**
-     * Completes the pending request if it was committed or has timed out, and otherwise resends it. Called at every
-     * tick while this node is a member.
-     */
+    /** Called at every tick while this node is a member. */
     public void tick(long nowNanos) {
+        advance(nowNanos);
+        runDeferred(nowNanos);
+    }
+
+    /** Completes the pending request if it was committed or has timed out, and otherwise resends it. */
+    private void advance(long nowNanos) {
         Request open = request;
         if (open == null) {
             return;

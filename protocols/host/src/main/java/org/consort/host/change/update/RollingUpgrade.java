@@ -131,7 +131,7 @@ public final class RollingUpgrade implements MembershipListener {
 
     private Optional<Outcome<List<VersionLevel>>> refusal() {
         String self = context.self().name();
-        if (!context.isServing() || state.isDurable() && state.voters().ids().isEmpty()) {
+        if (!context.isServing() || !state.knowsVoters()) {
             return Optional.of(new Outcome.NotExecuted<>(
                     Outcome.Reason.NOT_A_MEMBER,
                     "this node has not joined the group yet: "

@@ -291,6 +291,11 @@ public final class GroupState implements GroupSnapshot.Source {
         return epochs.voters();
     }
 
+    /** Returns false if the group is durable, and this member has not learned its voters yet. */
+    public boolean knowsVoters() {
+        return !isDurable() || !voters().ids().isEmpty();
+    }
+
     public Protocol protocol() {
         return epochs.protocol().orElseThrow();
     }
