@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.consort.Force;
@@ -16,6 +20,7 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.host.HostInternals;
+import org.consort.host.base.runtime.Disk;
 import org.consort.host.durable.storage.LogFiles;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
@@ -163,6 +168,44 @@ class CrashWhileLeavingDiskTest {
         restartAll();
         cluster.awaitTogether("a", "b", "c");
         assertEquals(List.of("kept", "newer", "last"), cluster.history("b").entries);
+    }
+
+    /** That log has an earlier epoch and fewer entries than the saved state, like a log from before the change. */
+    @Test
+    void log_of_another_group_beside_a_saved_state_is_not_taken_for_an_obsolete_one() throws IOException {
+        changeUntilKnownAt("a");
+        cluster.run(1_000);
+        stop("b", "c");
+        stop("a");
+        Stream.of("a", "b", "c").forEach(name -> cluster.machine(name).kill(true));
+        Disk disk = cluster.machine("a").disk();
+        Map<String, byte[]> saved = new TreeMap<>();
+        for (String file : disk.names()) {
+            if (file.startsWith("saved-")) {
+                try (InputStream in = disk.open(file)) {
+                    saved.put(file, in.readAllBytes());
+                }
+            }
+        }
+        cluster.machine("a").moveLogAway();
+        cluster.seeds("a");
+        cluster.start("a");
+        cluster.awaitTogether("a");
+        cluster.submit("a", "of the other group");
+        cluster.kill("a");
+        for (Map.Entry<String, byte[]> file : saved.entrySet()) {
+            try (Disk.Appender out = disk.create(file.getKey())) {
+                out.write(ByteBuffer.wrap(file.getValue()));
+                out.force();
+            }
+        }
+        disk.forceNames();
+
+        cluster.start("a");
+
+        cluster.awaitTogether("a");
+        assertEquals(List.of("of the other group"), cluster.history("a").entries);
+        cluster.await("a rescue file with the saved state", () -> cluster.group("a").status().rescueFiles().size() == 1);
     }
 
     /** The crashed majority may have acknowledged more, so an operator decides, as in any group in memory. */

@@ -25,6 +25,7 @@ import org.consort.host.base.wire.ViewCodec;
 import org.consort.host.kernel.context.GroupContext;
 import org.consort.host.kernel.log.GroupSnapshot;
 import org.consort.host.kernel.log.Lineage;
+import org.consort.host.kernel.log.LogApplier;
 import org.consort.host.kernel.log.StateMachineLookup;
 import org.consort.host.kernel.log.VersionLevels;
 import org.consort.host.kernel.state.GroupState;
@@ -150,7 +151,7 @@ public final class RetainedState {
     public boolean hasOrigin(long origin) {
         return origin != Lineage.UNKNOWN
                 && stage instanceof Ranked ranked
-                && saved().map(SavedCopy::origin).orElse(ranked.claim().origin()) == origin;
+                && ranked.claim().origin() == origin;
     }
 
     /**
@@ -580,8 +581,8 @@ public final class RetainedState {
         UndeliveredTail tail = new UndeliveredTail(
                 notes.getList(Integer.MAX_VALUE, ByteReader::getLong),
                 notes.getList(Integer.MAX_VALUE, TailCodec::read));
-        replace(new Held(
-                copy, new Claim(rank, tail, digest, Lineage.UNKNOWN, nextTimeline, false, SavedCopy.Parting.UNKNOWN)));
+        long origin = LogApplier.originOf(kept.head());
+        replace(new Held(copy, new Claim(rank, tail, digest, origin, nextTimeline, false, SavedCopy.Parting.UNKNOWN)));
         wasSuspended = true;
         // Also records the other nodes here, in case the last-view file can't be read.
         groupContext

@@ -129,10 +129,6 @@ public final class SavedCopy {
         return head.stack();
     }
 
-    long origin() {
-        return origin;
-    }
-
     /** Records that some node still has a log from before the group's change to memory. */
     public void noteObsoleteLog() {
         supersedesLog = true;

@@ -22,6 +22,7 @@ import org.consort.host.durable.storage.SnapshotFile;
 import org.consort.host.kernel.context.End;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.LogApplier;
 import org.consort.host.kernel.modules.ResolvedStack;
 import org.consort.host.kernel.state.GroupState;
 import org.consort.host.retained.RetainedState;
@@ -39,8 +40,12 @@ final class LogReader {
     private static final Logger LOG = PlainTextLogger.of(LogReader.class);
     private static final long RETRY_NANOS = 5_000_000_000L;
 
-    /** An epoch log as it was read from disk: its files, its verified snapshot, and the records of each epoch. */
-    public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, List<EpochRecords> epochs) {
+    /**
+     * An epoch log as it was read from disk: its files, its verified snapshot, and the records of each epoch.
+     *
+     * @param origin see {@link org.consort.host.kernel.log.Lineage#origin}
+     */
+    public record Found(EpochLogFiles files, SnapshotFile.Checked snapshot, List<EpochRecords> epochs, long origin) {
 
         /** Returns the start of the last epoch, or the position of the snapshot if that is later. */
         EpochBoundary last() {
@@ -99,7 +104,8 @@ final class LogReader {
                 Optional<Found> current = found.filter(log -> !hasRetainedSince(
                         log.last().view().timeline(),
                         log.last().epoch() + 1,
-                        retained.index() >= log.last().lastIndex()));
+                        retained.hasOrigin(log.origin())
+                                && retained.index() >= log.last().lastIndex()));
                 if (found.isPresent() && current.isEmpty()) {
                     storage.ignoreObsoleteLog();
                     retained.saved().ifPresent(SavedCopy::noteObsoleteLog);
@@ -171,7 +177,8 @@ final class LogReader {
 
     private Found found(EpochLogFiles files) throws IOException {
         SnapshotFile.Checked snapshot = SnapshotFile.check(storage.disk(), files.snapshotFile());
-        return new Found(files, snapshot, files.epochs(EpochBoundary.of(snapshot.read(GroupSnapshot::readHead))));
+        GroupSnapshot.Head head = snapshot.read(GroupSnapshot::readHead);
+        return new Found(files, snapshot, files.epochs(EpochBoundary.of(head)), LogApplier.originOf(head));
     }
 
     /**

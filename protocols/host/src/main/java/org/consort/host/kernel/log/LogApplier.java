@@ -162,10 +162,22 @@ public final class LogApplier {
      * Restores the version levels, the duplicate filter, the table of submission IDs and the lineage from a snapshot.
      */
     public void adoptTables(ByteReader tables) {
-        levels.read(tables);
-        duplicates().read(tables);
-        submissionIds.read(tables, levels.hasIdChecksums());
-        lineage.read(tables);
+        readTables(tables, levels, duplicates(), submissionIds, lineage);
+    }
+
+    /** Returns the {@linkplain Lineage#origin origin} of the state in a snapshot. */
+    public static long originOf(GroupSnapshot.Head head) {
+        Lineage read = new Lineage();
+        readTables(ByteReader.of(head.tables()), new VersionLevels(), new DuplicateFilter(), new SubmissionIds(), read);
+        return read.origin();
+    }
+
+    private static void readTables(
+            ByteReader in, VersionLevels levels, DuplicateFilter duplicates, SubmissionIds ids, Lineage lineage) {
+        levels.read(in);
+        duplicates.read(in);
+        ids.read(in, levels.hasIdChecksums());
+        lineage.read(in);
     }
 
     /** Returns the reassembler for atomic messages, which is replicated and so equal at all members. */
