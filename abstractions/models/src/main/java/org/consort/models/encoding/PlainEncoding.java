@@ -117,9 +117,25 @@ public final class PlainEncoding implements ValueEncoding {
      * encoding.
      */
     public @Nullable Object read(ByteBuffer in, Type type, Components selected) {
+        return read(in, type, selected, false);
+    }
+
+    /**
+     * Like {@link #read(ByteBuffer, Type, Components)}, but skips only components that are null or have the value that
+     * a reader fills in when they are missing: a primitive zero or false, or an empty optional, array, list, set or
+     * map. A reader that lacks a component and one that has not selected it come to the same verdict. An encoding with
+     * a fallback also refuses empty arrays and collections, because a value of the fallback can have the same bytes.
+     *
+     * @throws IllegalArgumentException if any other component is unknown to the type, or is not selected
+     */
+    public @Nullable Object readWhole(ByteBuffer in, Type type, Components selected) {
+        return read(in, type, selected, true);
+    }
+
+    private @Nullable Object read(ByteBuffer in, Type type, Components selected, boolean isWhole) {
         try {
             ByteReader fields = ByteReader.of(in);
-            Object value = shape(type).read(new ValueReader(fields, selected, null));
+            Object value = shape(type).read(new ValueReader(fields, selected, null, isWhole));
             in.position(fields.position());
             return value;
         } catch (MalformedException | DateTimeException | ArithmeticException e) {

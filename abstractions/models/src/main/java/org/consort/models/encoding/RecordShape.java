@@ -1,23 +1,18 @@
 package org.consort.models.encoding;
 
 import java.io.IOException;
-import java.lang.reflect.Array;
 import java.lang.reflect.Type;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.consort.PlainText;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.replication.TypeArguments;
@@ -138,7 +133,7 @@ final class RecordShape implements UnknownParts.Compound {
             Integer i = positions.get(name);
             Components within = in.selected().within(name);
             if (i == null || within == null) {
-                in.fields.skip(length);
+                skip(in, name, outline, length);
             } else if (outline != outlines[i]) {
                 throw new IllegalArgumentException("the component '" + name + "' of " + generic.getTypeName()
                         + " was written with another type: give the changed component a new name");
@@ -153,7 +148,17 @@ final class RecordShape implements UnknownParts.Compound {
             throw new IllegalArgumentException("the value has none of the components of " + generic.getTypeName());
         }
         for (int i = found.nextClearBit(0); i < values.length; i = found.nextClearBit(i + 1)) {
-            values[i] = empty(TypeArguments.raw(struct.parts().get(i).type()));
+            values[i] = Defaults.of(TypeArguments.raw(struct.parts().get(i).type()));
+        }
+    }
+
+    private void skip(ValueReader in, String name, int outline, int length) {
+        if (!in.isWhole()) {
+            in.fields.skip(length);
+        } else if (!Defaults.isDefault(
+                in.fields.getRawView(length), outline, lookup.fallback().isPresent())) {
+            throw new IllegalArgumentException("not all replicas know the component '" + PlainText.line(name) + "' of "
+                    + generic.getTypeName() + ", so its value would be lost: update all of them first");
         }
     }
 
@@ -185,21 +190,5 @@ final class RecordShape implements UnknownParts.Compound {
     @Override
     public String typeName() {
         return generic.getTypeName();
-    }
-
-    /** Returns the default value for a component that is missing from the encoded record. */
-    private static @Nullable Object empty(Class<?> type) {
-        if (type.isPrimitive()) {
-            return Array.get(Array.newInstance(type, 1), 0);
-        } else if (type.isArray()) {
-            return Array.newInstance(type.getComponentType(), 0);
-        } else if (type == Optional.class) {
-            return Optional.empty();
-        } else if (type == List.class || type == Collection.class) {
-            return new ArrayList<>();
-        } else if (type == Set.class || type == LinkedHashSet.class) {
-            return new LinkedHashSet<>();
-        }
-        return type == Map.class ? new LinkedHashMap<>() : null;
     }
 }

@@ -22,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.consort.internal.Utf8;
 import org.jspecify.annotations.Nullable;
 
@@ -98,6 +99,11 @@ final class ScalarShapes {
         return Optional.ofNullable(ALL.get(type))
                 .or(() -> parser(type)
                         .map(parser -> text(value -> type.cast(value).toString(), parser)));
+    }
+
+    /** Returns the JDK's types that have a shape here, apart from enums. */
+    static Stream<Class<?>> types() {
+        return Stream.concat(ALL.keySet().stream(), PARSERS.keySet().stream());
     }
 
     /** Returns the parser for a type whose values are encoded as text, or empty for any other type. */

@@ -81,7 +81,7 @@ public final class UnknownParts {
 
     static UnknownParts of(Shape shape, byte[] stored) throws IOException {
         UnknownParts parts = new UnknownParts(shape, stored);
-        parts.decoded = shape.read(new ValueReader(ByteReader.of(stored), Components.ALL, parts));
+        parts.decoded = shape.read(new ValueReader(ByteReader.of(stored), Components.ALL, parts, false));
         // The objects are examined now, because the application may modify them.
         parts.mayExist = (parts.outermost != null || !parts.inner.isEmpty())
                 && !Arrays.equals(stored, encode(shape, parts.decoded, null));

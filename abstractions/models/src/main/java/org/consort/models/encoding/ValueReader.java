@@ -9,9 +9,11 @@ final class ValueReader {
     final ByteReader fields;
     private Components selected;
     private final @Nullable UnknownParts unknown;
+    private final boolean isWhole;
     private int depth;
 
-    ValueReader(ByteReader fields, Components selected, @Nullable UnknownParts unknown) {
+    ValueReader(ByteReader fields, Components selected, @Nullable UnknownParts unknown, boolean isWhole) {
+        this.isWhole = isWhole;
         this.unknown = unknown;
         this.fields = fields;
         this.selected = selected;
@@ -35,6 +37,11 @@ final class ValueReader {
     @Nullable
     UnknownParts unknown() {
         return unknown;
+    }
+
+    /** Returns true if a component may be skipped only if it has its default value. */
+    boolean isWhole() {
+        return isWhole;
     }
 
     /** Returns true if the current value is not part of a record or collection. */
