@@ -2,6 +2,7 @@ package org.consort.service;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -19,16 +20,18 @@ public final class ServiceBuilder<T> {
     private final Class<T> type;
     private final String name;
     private final T object;
+    private final Optional<Supplier<? extends T>> supplier;
     private boolean stateless;
     private Optional<ValueEncoding> encoding = Optional.empty();
     private Map<String, Object> properties = Map.of();
     private Optional<String> release = Optional.empty();
 
-    ServiceBuilder(Services services, Class<T> type, String name, T object) {
+    ServiceBuilder(Services services, Class<T> type, String name, T object, Optional<Supplier<? extends T>> supplier) {
         this.services = services;
         this.type = type;
         this.name = name;
         this.object = object;
+        this.supplier = supplier;
     }
 
     /** Declares that the object keeps no state between calls. */
@@ -74,8 +77,8 @@ public final class ServiceBuilder<T> {
      * </ul>
      *
      * <p>Name the release if the rules depend on anything else that is not part of the saved state. Without a name, a
-     * replica reports {@code MODEL_DEGRADED} if any other instance field, except a transient field, had an initial
-     * value that differs from its initial value in another replica that executes the same calls.
+     * replica does not serve if any other instance field, except a transient field, had another initial value than in
+     * the replica that serves, or whose calls it would replay.
      *
      * @param releaseName 1 to 128 printable ASCII characters
      */
@@ -108,8 +111,8 @@ public final class ServiceBuilder<T> {
 
     /** Registers the object with the replication algorithm of this name. */
     public Registration using(String algorithm) {
-        return services.register(
-                new ServiceSpec<>(type, name, object, algorithm, stateless, encoding, properties, release));
+        return services.register(new ServiceSpec<>(
+                type, name, object, supplier, algorithm, stateless, encoding, properties, release, Optional.empty()));
     }
 
     /**

@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.consort.Message;
 import org.consort.NotExecutedException;
 import org.consort.spi.Blocking;
 import org.consort.spi.service.Futures;
@@ -23,6 +24,7 @@ final class ServiceProxy implements InvocationHandler {
     private final ServiceInterface methods;
     private final String name;
     private final Duration timeout;
+    private final String id;
 
     ServiceProxy(ServiceInvoker invoker, Class<?> type, String name, Duration timeout) {
         if (timeout.compareTo(Duration.ofMillis(1)) < 0) {
@@ -34,6 +36,22 @@ final class ServiceProxy implements InvocationHandler {
         this.methods = new ServiceInterface(type);
         this.name = name;
         this.timeout = timeout;
+        this.id = "";
+    }
+
+    private ServiceProxy(ServiceProxy of, String id) {
+        this.invoker = of.invoker;
+        this.type = of.type;
+        this.methods = of.methods;
+        this.name = of.name;
+        this.timeout = of.timeout;
+        this.id = id;
+    }
+
+    /** See {@link Services#withId}. */
+    ServiceProxy withId(String callId) {
+        Message.checkId(callId);
+        return new ServiceProxy(this, callId);
     }
 
     @Override
@@ -43,7 +61,7 @@ final class ServiceProxy implements InvocationHandler {
             return ofObject(self, method, arguments);
         }
         @Nullable Object[] given = arguments == null ? new Object[0] : arguments;
-        Invocation invocation = new Invocation(name, methods.method(method), given);
+        Invocation invocation = new Invocation(name, id, methods.method(method), given);
         return invocation.method().isAsynchronous()
                 ? Futures.as(invoker.invoke(invocation), invocation.method())
                 : await(invocation);

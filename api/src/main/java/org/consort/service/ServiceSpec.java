@@ -3,6 +3,8 @@ package org.consort.service;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.consort.Provisional;
 import org.consort.spi.replication.ValueEncoding;
 
@@ -12,26 +14,30 @@ import org.consort.spi.replication.ValueEncoding;
  * @param type the interface that callers see
  * @param name the service's name in the group
  * @param object called on worker threads, one call at a time; must be {@link Replicated}, unless it is stateless
+ * @param supplier makes a fresh object for each state that is loaded; if empty, all states are loaded into the object
  * @param algorithm name of the data replication algorithm
  * @param stateless whether it keeps no state between calls
  * @param encoding the encoding of arguments and results; empty for the default
  * @param properties the replica's properties; see {@link ServiceBuilder#properties}
  * @param release the name of the object's release; empty for the default. See {@link ServiceBuilder#release}
+ * @param executor for an {@linkplain #ENDPOINT_PREFIX endpoint}, runs its calls concurrently; otherwise empty
  */
 @Provisional
 public record ServiceSpec<T>(
         Class<T> type,
         String name,
         T object,
+        Optional<Supplier<? extends T>> supplier,
         String algorithm,
         boolean stateless,
         Optional<ValueEncoding> encoding,
         Map<String, Object> properties,
-        Optional<String> release) {
+        Optional<String> release,
+        Optional<Executor> executor) {
 
     /**
      * The name prefix of temporary services. A stateless service whose name begins with this prefix is removed when it
-     * has lost its last replica.
+     * has lost its last replica. Its calls bypass the log if it has an executor.
      */
     public static final String ENDPOINT_PREFIX = "endpoint.";
 
@@ -59,6 +65,10 @@ public record ServiceSpec<T>(
         if (!type.isInstance(object)) {
             throw new IllegalArgumentException(
                     "service '" + name + "': " + object.getClass().getName() + " does not implement " + type.getName());
+        }
+        if (executor.isPresent() && !(stateless && name.startsWith(ENDPOINT_PREFIX))) {
+            throw new IllegalArgumentException(
+                    "service '" + name + "': only a stateless endpoint can have an executor");
         }
         if (!stateless && !(object instanceof Replicated)) {
             throw new IllegalArgumentException("service '" + name + "': "

@@ -3,8 +3,10 @@ package org.consort.service;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Provisional;
@@ -22,8 +24,8 @@ import org.osgi.annotation.versioning.ProviderType;
  *
  * <pre>{@code
  * Services services = group.get(Services.class);
- * services.replicate(Counter.class, "counter", new PlainCounter()).active();   // at each replica
- * Counter counter = services.proxy(Counter.class, "counter");                  // at any member
+ * services.replicateWith(Counter.class, "counter", PlainCounter::new).active(); // at each replica
+ * Counter counter = services.proxy(Counter.class, "counter");                   // at any member
  * counter.add(5);
  * }</pre>
  *
@@ -41,11 +43,22 @@ public interface Services {
     Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * Returns a builder that registers an object as this node's replica of a service. Nothing is registered until the
-     * builder's last call, which selects the algorithm.
+     * Returns a builder that registers this node's replica of a service. Nothing is registered until the builder's last
+     * call, which selects the algorithm.
+     *
+     * @param objects makes an object in its initial state. It is called once now, and on a worker thread whenever the
+     *     replica loads a state, so {@link Replicated#load} always gets a fresh object
+     */
+    default <T> ServiceBuilder<T> replicateWith(Class<T> type, String name, Supplier<? extends T> objects) {
+        return new ServiceBuilder<>(this, type, name, objects.get(), Optional.of(objects));
+    }
+
+    /**
+     * Like {@link #replicateWith}, but loads every state into the same object. The replica fails if it finds that the
+     * object's {@link Replicated#load} keeps a part of the earlier state.
      */
     default <T> ServiceBuilder<T> replicate(Class<T> type, String name, T object) {
-        return new ServiceBuilder<>(this, type, name, object);
+        return new ServiceBuilder<>(this, type, name, object, Optional.empty());
     }
 
     /**
@@ -102,13 +115,22 @@ public interface Services {
      * of acknowledged calls may be lost.</b> The safe alternative is to start the release that executed those calls.
      *
      * <p>There are two checks, and each must be overridden by a separate call of this method. First, the object must
-     * have the {@linkplain ServiceBuilder#release release} that executed the calls. Second, the replay must give the
-     * results that the callers got.
+     * have the {@linkplain ServiceBuilder#release release} that executed the calls. Second, it must have the same
+     * initial fields, and the replay must give the results that the callers got.
      *
      * @return like {@link #ready}. Fails with {@link NotExecutedException} unless one of these checks has stopped this
      *     node's object
      */
     CompletableFuture<ServiceInfo> acceptReplay(String name);
+
+    /**
+     * Makes the {@linkplain ServiceBuilder#release release} of this node's standby replica take over, however few
+     * replicas it has. An earlier release loses the part of the state that it can't load.
+     *
+     * @return like {@link #ready}, once the handover has begun. Fails with {@link NotExecutedException} if this node's
+     *     replica does not stand by, or if the serving release can't provide a checkpoint
+     */
+    CompletableFuture<ServiceInfo> promote(String name);
 
     /**
      * Removes a service with its state, which the group otherwise keeps when all registrations are closed. Completes
@@ -129,7 +151,9 @@ public interface Services {
      * <p>Methods that return {@link CompletableFuture} or {@link java.util.concurrent.CompletionStage} only
      * {@linkplain org.consort.Group wait for room}, and complete on the group's callback thread. All other methods
      * block. Calls wait until this node has joined the group for the first time. A blocking call that was not executed
-     * for a {@linkplain org.consort.Outcome.Reason#isRetryable transient reason} is also retried until its timeout.
+     * for a {@linkplain org.consort.Outcome.Reason#isRetryable transient reason} is also retried until its timeout. An
+     * asynchronous call waits for a busy service for {@link #DEFAULT_TIMEOUT}, and keeps its place among the calls of
+     * its thread.
      *
      * <p>A method of an {@code active} service must not call a service, because every replica would make that call;
      * such a call is refused. A call that leads back to the calling service is refused, or times out after
@@ -151,6 +175,25 @@ public interface Services {
         ServiceProxy handler = new ServiceProxy(invoker, type, ServiceNames.check(name), timeout);
         invoker.check(type, name);
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+    }
+
+    /**
+     * Returns a proxy whose call has an ID, so that it can be repeated safely after an {@link OutcomeUnknownException},
+     * at any node: {@code Services.withId(inventory, "order-17").reserve(order)}. A repeated call is not executed
+     * again, and gets the first result. Another call with the same ID is refused. A service remembers its last 32,768
+     * IDs.
+     *
+     * @param proxy a result of {@link #proxy}
+     * @param id 1 to 64 characters of {@code [A-Za-z0-9._-]}
+     * @throws IllegalArgumentException if the proxy or the ID is invalid
+     */
+    @SuppressWarnings("unchecked") // The result has the proxy's class.
+    static <T> T withId(T proxy, String id) {
+        Class<?> actual = proxy.getClass();
+        if (!Proxy.isProxyClass(actual) || !(Proxy.getInvocationHandler(proxy) instanceof ServiceProxy handler)) {
+            throw new IllegalArgumentException(actual.getName() + " is not a result of Services.proxy");
+        }
+        return (T) Proxy.newProxyInstance(actual.getClassLoader(), actual.getInterfaces(), handler.withId(id));
     }
 
     /**

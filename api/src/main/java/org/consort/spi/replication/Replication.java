@@ -54,6 +54,18 @@ public interface Replication {
     void changed(List<MemberId> replicas, List<MemberId> present, long index);
 
     /**
+     * Called before {@link #changed} if a replica has left the group, or the last one has failed. A call may have been
+     * the cause, and must not end the other replicas too. If none remains, the host has already discarded the calls of
+     * {@link ReplicationContext#execute} that were not confirmed. This is a log event.
+     *
+     * @param remaining the members whose objects still serve, longest-serving first
+     * @return the indexes of further calls that the algorithm gives up, which must have had no effect on the state
+     */
+    default List<Long> replicaLost(List<MemberId> remaining) {
+        return List.of();
+    }
+
+    /**
      * Called when this member's object has executed a call of {@link ReplicationContext#execute}, and the replicas have
      * agreed on its result. The calls are reported in log order.
      */

@@ -8,6 +8,7 @@ import org.jspecify.annotations.Nullable;
 public final class Invocation {
 
     private final String service;
+    private final String id;
     private final ServiceMethod method;
     private final @Nullable Object[] arguments;
 
@@ -19,7 +20,13 @@ public final class Invocation {
      * @param arguments as many as the method has parameters
      */
     public Invocation(String service, ServiceMethod method, @Nullable Object... arguments) {
+        this(service, "", method, arguments);
+    }
+
+    /** Creates a call with an {@linkplain org.consort.service.Services#withId ID}, or without one if that is empty. */
+    public Invocation(String service, String id, ServiceMethod method, @Nullable Object... arguments) {
         this.service = service;
+        this.id = id;
         this.method = method;
         this.arguments = arguments.clone();
     }
@@ -27,6 +34,11 @@ public final class Invocation {
     /** Name of the service. */
     public String service() {
         return service;
+    }
+
+    /** Returns the ID of the call, or an empty string. */
+    public String id() {
+        return id;
     }
 
     /** Returns the method of the service's interface that is called. */

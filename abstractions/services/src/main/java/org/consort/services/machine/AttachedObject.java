@@ -4,11 +4,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.consort.spi.replication.ServiceCall;
@@ -47,7 +48,11 @@ final class AttachedObject implements ObjectExecutor.Listener {
     private final GrowthMeter growth;
     private final Deque<Output> outputs = new ArrayDeque<>();
     private final Deque<Vote> unsentVotes = new ArrayDeque<>();
-    private final Set<Consumer<Optional<ByteBuffer>>> reads = new LinkedHashSet<>();
+
+    /** The requests of the unanswered reads, by their callbacks. */
+    private final Map<Consumer<Optional<ByteBuffer>>, byte[]> reads = new LinkedHashMap<>();
+
+    private List<String> comparedFields = List.of();
     private long readBytes;
     private int pendingOperations;
     private long pendingBytes;
@@ -103,10 +108,15 @@ final class AttachedObject implements ObjectExecutor.Listener {
         return hasCaughtUp && pendingOperations == 0;
     }
 
-    /** Whether other replicas have confirmed a call that this object has not executed yet. */
-    boolean isBehind() {
+    /**
+     * Returns true if this object has calls to execute, and the service is better off without it: other replicas have
+     * confirmed one of them, or a new replica waits for a checkpoint.
+     */
+    boolean isHoldingUp() {
         return pendingOperations > 0
-                && service.votes().confirmedIndex() > registered.executed().index();
+                && (service.votes().confirmedIndex() > registered.executed().index()
+                        || service.descriptor().isActive()
+                                && service.checkpoints().isAwaitedByReplica());
     }
 
     /** Whether all results that the object has produced are confirmed. */
@@ -142,12 +152,18 @@ final class AttachedObject implements ObjectExecutor.Listener {
                 : Long.MAX_VALUE;
     }
 
-    /** Loads the service's state into the object. */
-    void begin(boolean acceptsMismatches) {
+    /** Returns false if the object began before another replica turned out to differ from it in these fields. */
+    boolean hasCompared(List<String> differingFields) {
+        return !hasBegun || isTrial || comparedFields.containsAll(differingFields);
+    }
+
+    /** Loads the service's state into the object; see {@link ObjectExecutor#begin}. */
+    void begin(boolean acceptsMismatches, List<String> differingFields) {
         hasBegun = true;
+        comparedFields = differingFields;
         pendingOperations = service.state().operationCount();
         pendingBytes = service.state().operationBytes();
-        executor.begin(service.state().checkpoint(), service.state().operations(), acceptsMismatches);
+        executor.begin(service.state().checkpoint(), service.state().operations(), acceptsMismatches, differingFields);
         service.machine().watch(registered);
     }
 
@@ -166,9 +182,13 @@ final class AttachedObject implements ObjectExecutor.Listener {
         executor.end();
         registered.onClose(Optional::empty);
         outputs.clear();
-        List<Consumer<Optional<ByteBuffer>>> unanswered = List.copyOf(reads);
+        Map<Consumer<Optional<ByteBuffer>>, byte[]> unanswered = new LinkedHashMap<>(reads);
         reads.clear();
-        unanswered.forEach(then -> then.accept(Optional.empty()));
+        // Another replica takes the reads over, except for one that would stall that replica too.
+        unanswered.forEach((then, request) -> then.accept(Optional.of(request)
+                .filter(executor::isStalledBy)
+                .map(stalled -> ResultCodec.thrown(
+                        new TimeoutException("the replica has stopped serving while it executed this call")))));
     }
 
     // ---- operations from the log
@@ -246,7 +266,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
             then.accept(Optional.empty());
             return;
         }
-        reads.add(then);
+        reads.put(then, request);
         readBytes += request.length;
         executor.read(
                 request,

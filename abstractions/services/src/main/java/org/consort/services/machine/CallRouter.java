@@ -12,6 +12,7 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.spi.model.Entry;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Routes the requests of this node's callers to the log or to an object, and completes their futures. May be used on
@@ -21,7 +22,7 @@ final class CallRouter {
 
     private final ServicesStateMachine machine;
     private final LocalRegistry registry;
-    private final ReadOnlyCalls reads;
+    private final DirectCalls direct;
 
     /**
      * The requests that are queued for the group's thread. They are tracked here so that they can be failed, because
@@ -34,11 +35,11 @@ final class CallRouter {
     CallRouter(ServicesStateMachine machine, LocalRegistry registry) {
         this.machine = machine;
         this.registry = registry;
-        this.reads = new ReadOnlyCalls(machine);
+        this.direct = new DirectCalls(machine);
     }
 
-    ReadOnlyCalls reads() {
-        return reads;
+    DirectCalls direct() {
+        return direct;
     }
 
     /**
@@ -57,6 +58,11 @@ final class CallRouter {
     /** Submits a log entry that removes the caller's service and its state. */
     void remove(PendingCall caller) {
         order(caller, token -> EntryCodec.remove(caller.service(), token));
+    }
+
+    /** See {@link org.consort.service.Services#promote}. */
+    void promote(PendingCall caller) {
+        order(caller, token -> EntryCodec.promote(caller.service(), token));
     }
 
     /** See {@link org.consort.service.Services#acceptReplay}. */
@@ -107,15 +113,25 @@ final class CallRouter {
     }
 
     private void route(PendingCall caller, String encoding, byte[] request) {
-        Runnable throughLog = () -> order(caller, token -> EntryCodec.call(token, caller, encoding, request));
-        boolean isRead = reads.call(
+        direct.call(
                 caller,
                 encoding,
                 request,
-                result -> result.ifPresentOrElse(bytes -> answer(caller, ServiceOperation.copy(bytes)), throughLog));
-        if (!isRead) {
-            throughLog.run();
-        }
+                () -> machine.service(caller.service())
+                        .filter(service -> !caller.blocks() && machine.level() >= Levels.STAMPED_CALLS)
+                        .ifPresentOrElse(
+                                service -> service.retries().submit(caller, encoding, request),
+                                () -> order(caller, encoding, request, CallRounds.NONE)));
+    }
+
+    /** Submits a call to the log, in the given {@linkplain CallRounds round}. */
+    void order(PendingCall caller, String encoding, byte[] request, long round) {
+        order(
+                caller,
+                token -> machine.level() < Levels.STAMPED_CALLS
+                        ? EntryCodec.call(token, caller, encoding, request)
+                        : EntryCodec.stampedCall(
+                                machine.context().wallClockMillis(), round, token, caller, encoding, request));
     }
 
     private void order(PendingCall caller, LongFunction<ByteBuffer> entry) {
@@ -149,6 +165,17 @@ final class CallRouter {
         run(caller, () -> caller.result().complete(ByteBuffer.wrap(result)));
     }
 
+    /** Passes the outcome of a call's last attempt to the caller. */
+    void forward(PendingCall caller, ByteBuffer result, @Nullable Throwable failure) {
+        run(caller, () -> {
+            if (failure == null) {
+                caller.result().complete(result);
+            } else {
+                caller.result().completeExceptionally(failure);
+            }
+        });
+    }
+
     /** Fails a repeated call because the result of the original call is not available. */
     void resultUnknown(PendingCall caller) {
         fail(
@@ -180,12 +207,12 @@ final class CallRouter {
     }
 
     /**
-     * Fails the local requests and stops answering reads, because the state machine is stopping. Must be called on the
-     * group's thread.
+     * Fails the local requests and stops answering direct calls, because the state machine is stopping. Must be called
+     * on the group's thread.
      */
     void stop() {
         stopped.complete(true);
-        reads.stop();
+        direct.stop();
         failLocalRequests();
     }
 }

@@ -77,11 +77,20 @@ final class Checkpoints {
         service.settle();
     }
 
+    /** Whether a requested checkpoint is not in the log yet. */
+    boolean isRequested() {
+        return requestedIndex > state.checkpoint().through();
+    }
+
+    boolean isAwaitedByReplica() {
+        return isAwaitedByReplica;
+    }
+
     /** Whether a serving replica, or the creator of the service, should save its state now. */
     boolean isDue() {
         boolean isWanted = isAwaitedByReplica
                 || service.isPaused() && state.hasUnsavedCalls()
-                || requestedIndex > state.checkpoint().through()
+                || isRequested()
                 || !failures.reason().isEmpty()
                 || state.isCheckpointDue(budgetBytes());
         return isWanted && service.descriptor().stateful() && state.incoming().isEmpty() && !replicas.has(Role.SAVING);

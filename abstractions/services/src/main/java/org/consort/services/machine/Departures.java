@@ -72,6 +72,11 @@ final class Departures {
                 && (leaving.containsValue(true) || leaving.keySet().containsAll(replicas));
     }
 
+    /** Returns true if all of these serving replicas are leaving a group that continues without them. */
+    boolean stopsAll(List<MemberId> replicas) {
+        return !replicas.isEmpty() && staying(replicas).isEmpty() && !leaving.containsValue(true);
+    }
+
     /** Returns those of the given replicas whose members are not leaving the group. */
     List<MemberId> staying(List<MemberId> replicas) {
         return leaving.isEmpty()

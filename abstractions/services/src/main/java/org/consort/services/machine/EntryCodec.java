@@ -54,6 +54,18 @@ final class EntryCodec {
     static final int ACCEPT_RELEASE = 16;
 
     /**
+     * A call with the caller's time and its {@linkplain CallRounds round}, followed by the fields of a
+     * {@link #CALL_ONCE} whose ID may be empty. This and the later kinds need level 1.
+     */
+    static final int STAMPED_CALL = 17;
+
+    /** An entry with the result of a read-only call that has gone through the log; see {@link Readers#answered}. */
+    static final int ANSWER = 18;
+
+    /** An entry with which an operator makes a release take over; see {@link Releases#promote}. */
+    static final int PROMOTE = 19;
+
+    /**
      * The initial buffer size of an entry in addition to its payload. It is enough for the small fields of most
      * entries.
      */
@@ -63,6 +75,28 @@ final class EntryCodec {
     record Refusal(Outcome.Reason reason, String detail) {}
 
     private EntryCodec() {}
+
+    static int requiredLevel(int kind) {
+        return kind >= STAMPED_CALL && kind <= PROMOTE ? Levels.STAMPED_CALLS : 0;
+    }
+
+    static ByteBuffer stampedCall(
+            long millis, long round, long token, PendingCall caller, String encoding, byte[] request) {
+        ByteWriter header = entry(STAMPED_CALL, request.length).putLong(millis).putLong(round);
+        return call(header.putText(caller.id()).putLong(token), caller.service(), encoding, request);
+    }
+
+    static ByteBuffer answer(String service, long call, ByteBuffer result) {
+        return entry(ANSWER, result.remaining())
+                .putText(service)
+                .putLong(call)
+                .putRaw(result)
+                .buffer();
+    }
+
+    static ByteBuffer promote(String service, long token) {
+        return entry(PROMOTE, 0).putText(service).putLong(token).buffer();
+    }
 
     static ByteBuffer result(String service, long call, byte[] result) {
         return entry(RESULT, result.length)

@@ -1,12 +1,10 @@
 package org.consort.services.machine;
 
-import java.lang.ref.WeakReference;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
+import org.consort.internal.ObjectNotes;
 import org.consort.services.release.FieldHashes;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -25,32 +23,12 @@ record InitialFields(Map<String, Long> hashes) {
     static final InitialFields NONE = new InitialFields(Map.of());
 
     /**
-     * Caches the initial fields of each object. The fields must be read only once, because later they hold the state of
-     * the service. All groups share the cache, because an object outlives its group if the node leaves and joins again.
-     * The cache does not keep objects alive. Thread-safe.
+     * Returns the initial fields of an object. They are read only once, because later they hold the service's state.
      */
-    static final class Cache {
-
-        private final Map<WeakReference<Object>, Map<String, Long>> known = new ConcurrentHashMap<>();
-
-        /**
-         * Returns the initial fields of an object, and reads them if the object is new.
-         *
-         * @param progress stores the hashes for the next version of the bundle
-         */
-        InitialFields of(Object object, ObjectProgress progress) {
-            known.keySet().removeIf(each -> each.get() == null);
-            Optional<Map<String, Long>> earlier = known.entrySet().stream()
-                    .filter(each -> each.getKey().refersTo(object))
-                    .map(Map.Entry::getValue)
-                    .findFirst();
-            Map<String, Long> hashes =
-                    progress.computedField("initialFields", () -> earlier.orElseGet(() -> FieldHashes.of(object)));
-            if (earlier.isEmpty()) {
-                known.put(new WeakReference<>(object), hashes);
-            }
-            return new InitialFields(hashes);
-        }
+    @SuppressWarnings("unchecked") // Only this method writes the note.
+    static InitialFields of(Object object) {
+        return new InitialFields((Map<String, Long>)
+                ObjectNotes.of(object).computeIfAbsent("initial fields", key -> FieldHashes.of(object, path -> true)));
     }
 
     /** The names of the fields that both objects have, with different values. */
@@ -59,6 +37,16 @@ record InitialFields(Map<String, Long> hashes) {
                 .filter(name -> other.hashes.containsKey(name))
                 .filter(name -> !Objects.equals(hashes.get(name), other.hashes.get(name)))
                 .sorted()
+                .toList();
+    }
+
+    /**
+     * Returns those of the given fields that still have their initial values in the object, and so are not its state.
+     */
+    List<String> unchanged(List<String> names, Object object) {
+        Map<String, Long> now = names.isEmpty() ? Map.of() : FieldHashes.of(object, names::contains);
+        return names.stream()
+                .filter(name -> Objects.equals(now.get(name), hashes.get(name)))
                 .toList();
     }
 

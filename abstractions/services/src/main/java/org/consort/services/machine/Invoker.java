@@ -4,24 +4,29 @@ import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.consort.Registration;
 import org.consort.models.encoding.Components;
 import org.consort.models.encoding.JsonTree;
 import org.consort.models.encoding.PlainEncoding;
+import org.consort.service.CallTime;
 import org.consort.service.ServiceSpec;
 import org.consort.spi.Blocking;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
-import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.Futures;
 import org.consort.spi.service.Invocation;
@@ -29,7 +34,7 @@ import org.consort.spi.service.ServiceInterface;
 import org.consort.spi.service.ServiceMethod;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes requests, calls the object, and encodes the results. Runs on the object's executor. */
+/** Decodes requests, calls the object, and encodes the results. Runs on the object's executor, unless noted. */
 final class Invoker {
 
     /** How long a method may take to complete the future that it has returned. */
@@ -46,8 +51,27 @@ final class Invoker {
      */
     record Result(ByteBuffer bytes, long hash) {}
 
+    /**
+     * A decoded request.
+     *
+     * @param chain see {@link RunningCall#chain}
+     * @param encode encodes the value that the method returns
+     */
+    @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
+    private record Decoded(
+            ServiceMethod method,
+            @Nullable Object[] arguments,
+            Optional<Instant> time,
+            List<String> chain,
+            Function<@Nullable Object, Result> encode) {}
+
+    /** Selects the parts of a method's arguments and result that are used, or returns empty for all parts. */
+    private interface Selector extends Function<ServiceMethod, Optional<List<Components>>> {
+        Selector ALL = method -> Optional.empty();
+    }
+
     private final String service;
-    private final Object object;
+    private final ServiceObject object;
     private final boolean isActive;
     private final boolean isStateful;
     private final Map<Thread, String> active;
@@ -65,11 +89,11 @@ final class Invoker {
     private Set<Integer> lastComponents = Set.of();
 
     private boolean usesAllComponents = true;
-    private @Nullable ServiceMethod calledMethod;
     private final Map<String, List<Components>> selections = new HashMap<>();
 
     Invoker(
             ServiceSpec<?> spec,
+            ServiceObject object,
             boolean isActive,
             ValueEncoding encoding,
             Set<Integer> ownComponents,
@@ -77,7 +101,7 @@ final class Invoker {
             Map<Thread, String> active) {
         this.active = active;
         this.service = spec.name();
-        this.object = spec.object();
+        this.object = object;
         this.isActive = isActive;
         this.isStateful = !spec.stateless();
         this.encoding = encoding;
@@ -98,7 +122,7 @@ final class Invoker {
      * @throws IllegalArgumentException if an argument can't be encoded
      */
     static byte[] request(Invocation invocation, ValueEncoding encoding, List<String> callers) throws IOException {
-        BoundedOutput bytes = new BoundedOutput(ServiceCall.MAX_REQUEST_BYTES);
+        BoundedOutput bytes = new BoundedOutput(Limits.REQUEST_BYTES);
         MethodName.of(invocation.method(), encoding)
                 .writeTo(new ByteWriter())
                 .putList(callers, ByteWriter::putText)
@@ -122,22 +146,70 @@ final class Invoker {
      * @throws Error if a stateful object throws an {@code Error}, after which its state is unknown
      */
     ByteBuffer invoke(ByteBuffer request) {
-        return invoke(request, method -> Optional.empty()).bytes();
+        return decode(request, Selector.ALL, call -> call(call, isStateful), result -> result)
+                .bytes();
     }
 
-    /** Like {@link #invoke(ByteBuffer)}, for a call that all replicas execute. */
-    Result execute(ServiceOperation call) {
-        if (call.components() != lastComponents) {
-            lastComponents = call.components();
+    /** Executes a read-only call. It changes nothing, so even an {@link Error} becomes a result. */
+    ByteBuffer query(ByteBuffer request) {
+        try {
+            return decode(request, Selector.ALL, call -> call(call, false), result -> result)
+                    .bytes();
+        } catch (Error e) {
+            return ResultCodec.thrown(e);
+        }
+    }
+
+    /** Like {@link #invoke}, for a call that all replicas execute. */
+    Result execute(ServiceOperation operation) {
+        if (operation.components() != lastComponents) {
+            lastComponents = operation.components();
             usesAllComponents = !(encoding instanceof PlainEncoding) || lastComponents.containsAll(ownComponents);
             selections.clear();
         }
-        calledMethod = null;
-        Result result = invoke(call.asCall().request(), this::selection);
-        // Do not compare the result of a read-only call. It changes nothing, so it may differ between replicas, just as
-        // it may when it bypasses the log.
-        boolean isRead = calledMethod != null && OfferedMethods.isReadOnlyEverywhere(calledMethod, lastComponents);
-        return isRead ? new Result(result.bytes(), 0) : result;
+        Function<Decoded, Result> execute = call -> {
+            // Do not compare the result of a read-only call. It changes nothing, so it may differ between replicas,
+            // just as it may when it bypasses the log.
+            boolean isRead = OfferedMethods.isReadOnlyEverywhere(call.method(), lastComponents);
+            Result result = call(call, isStateful && !isRead);
+            return isRead ? new Result(result.bytes(), 0) : result;
+        };
+        return decode(operation.asCall().request(), this::selection, execute, result -> result);
+    }
+
+    /**
+     * Executes a call of an endpoint, and returns as soon as the method does. Any number of threads may call this at
+     * the same time.
+     */
+    CompletableFuture<ByteBuffer> invokeConcurrently(ByteBuffer request) {
+        return decode(request, Selector.ALL, this::start, CompletableFuture::completedFuture)
+                .handle((result, failure) -> failure == null ? result.bytes() : ResultCodec.thrown(cause(failure)));
+    }
+
+    private CompletableFuture<Result> start(Decoded call) {
+        try {
+            Object value = callMethod(call);
+            if (value == null || !call.method().isAsynchronous()) {
+                return CompletableFuture.completedFuture(call.encode().apply(value));
+            }
+            Future<?> future = Futures.of(value, call.method());
+            return future instanceof CompletableFuture<?> stage
+                    ? stage.thenApply(call.encode())
+                    : CompletableFuture.completedFuture(
+                            call.encode().apply(Blocking.get(future, MAX_MINUTES, TimeUnit.MINUTES)));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return CompletableFuture.failedFuture(e);
+        } catch (ReflectiveOperationException | ExecutionException | TimeoutException | RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private static Throwable cause(Throwable failure) {
+        boolean isWrapper = failure instanceof InvocationTargetException
+                || failure instanceof ExecutionException
+                || failure instanceof CompletionException;
+        return isWrapper && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /**
@@ -151,56 +223,81 @@ final class Invoker {
                         method.signature(), signature -> OfferedMethods.select(method, lastComponents)));
     }
 
-    private Result invoke(ByteBuffer request, Function<ServiceMethod, Optional<List<Components>>> selector) {
+    /**
+     * Decodes a request.
+     *
+     * @param execute executes the call
+     * @param answer is used instead if the request has a result without a call, such as a refusal
+     */
+    private <T> T decode(
+            ByteBuffer request, Selector selector, Function<Decoded, T> execute, Function<Result, T> answer) {
         ByteReader in = ByteReader.of(request);
-        ServiceMethod method;
-        @Nullable Object[] arguments;
-        List<String> chain = new ArrayList<>();
+        Function<String, ByteBuffer> refusal =
+                why -> ResultCodec.refused("the service can't decode the request: " + why);
+        Decoded call;
         try {
+            Optional<Instant> time = Stamp.read(in);
             MethodName name = MethodName.read(in);
             if (name.isJson()) {
-                return invokeJson(name.toString(), JsonTree.read(in), selector);
+                Object json = JsonTree.read(in);
+                refusal = ResultCodec::invalid;
+                JsonMethods all = new JsonMethods(methods);
+                if (name.toString().isEmpty()) {
+                    return answer.apply(result(ResultCodec.description(all.describe())));
+                }
+                ServiceMethod method = all.find(name.toString(), json).orElse(null);
+                if (method == null) {
+                    return answer.apply(result(ResultCodec.noMethod(
+                            "service '" + service + "' has no method '" + name + "', only " + all.names())));
+                }
+                call = decodeJson(method, json, time, selector);
+            } else {
+                ServiceMethod method = name.in(byName).orElse(null);
+                if (method == null) {
+                    return answer.apply(result(ResultCodec.refused("the service has no method " + name)));
+                }
+                call = decodeArguments(method, in, time, selector.apply(method));
             }
-            method = name.in(byName).orElse(null);
-            if (method == null) {
-                return result(ResultCodec.refused("the service has no method " + name));
-            }
-            chain.addAll(in.getList(CHAIN_LIMIT, ByteReader::getText));
-            arguments = arguments(method, ByteBuffer.wrap(in.getRaw(in.remaining())), selector.apply(method));
         } catch (RuntimeException e) {
             // Catch any exception, because decoding runs application code: the constructors and hashCode methods of
             // records.
-            return result(ResultCodec.refused("the service can't decode the request: " + ResultCodec.message(e)));
+            return answer.apply(result(refusal.apply(ResultCodec.message(e))));
         }
+        return execute.apply(call);
+    }
+
+    private Decoded decodeArguments(
+            ServiceMethod method, ByteReader request, Optional<Instant> time, Optional<List<Components>> selected) {
+        List<String> chain = new ArrayList<>(request.getList(CHAIN_LIMIT, ByteReader::getText));
         chain.add(service);
-        return call(method, arguments, new RunningCall(method, chain), value -> {
+        ByteBuffer in = ByteBuffer.wrap(request.getRaw(request.remaining()));
+        List<Type> types = method.parameterTypes();
+        @Nullable Object[] arguments = new Object[types.size()];
+        for (int i = 0; i < arguments.length; i++) {
+            Components parts = selected.isPresent() ? selected.get().get(i) : Components.ALL;
+            if (encoding instanceof PlainEncoding plain) {
+                arguments[i] = time.isPresent()
+                        ? plain.readWhole(in, types.get(i), parts)
+                        : plain.read(in, types.get(i), parts);
+            } else {
+                arguments[i] = encoding.read(in, types.get(i));
+            }
+        }
+        return new Decoded(method, arguments, time, chain, value -> {
             ByteBuffer bytes = ResultCodec.value(method, out -> encoding.write(value, method.resultType(), out));
-            Optional<List<Components>> selected = selector.apply(method);
             return selected.isEmpty() ? result(bytes) : new Result(bytes, hash(method, value, selected));
         });
     }
 
-    private Result invokeJson(String name, Object json, Function<ServiceMethod, Optional<List<Components>>> selector) {
-        JsonMethods all = new JsonMethods(methods);
-        try {
-            if (name.isEmpty()) {
-                return result(ResultCodec.description(all.describe()));
-            }
-            ServiceMethod method = all.find(name, json).orElse(null);
-            if (method == null) {
-                return result(ResultCodec.noMethod(
-                        "service '" + service + "' has no method '" + name + "', only " + all.names()));
-            }
-            return call(
-                    method,
-                    JsonMethods.arguments(method, json),
-                    new RunningCall(method, List.of(service)),
-                    value -> new Result(
-                            ResultCodec.value(method, out -> JsonMethods.writeResult(method, value, out)),
-                            hash(method, value, selector.apply(method))));
-        } catch (RuntimeException e) {
-            return result(ResultCodec.invalid(ResultCodec.message(e)));
-        }
+    private Decoded decodeJson(ServiceMethod method, Object json, Optional<Instant> time, Selector selector) {
+        return new Decoded(
+                method,
+                JsonMethods.arguments(method, json),
+                time,
+                List.of(service),
+                value -> new Result(
+                        ResultCodec.value(method, out -> JsonMethods.writeResult(method, value, out)),
+                        hash(method, value, selector.apply(method))));
     }
 
     private static Result result(ByteBuffer bytes) {
@@ -222,17 +319,6 @@ final class Invoker {
         }));
     }
 
-    private @Nullable Object[] arguments(ServiceMethod method, ByteBuffer in, Optional<List<Components>> selected) {
-        List<Type> types = method.parameterTypes();
-        @Nullable Object[] arguments = new Object[types.size()];
-        for (int i = 0; i < arguments.length; i++) {
-            arguments[i] = selected.isPresent() && encoding instanceof PlainEncoding plain
-                    ? plain.read(in, types.get(i), selected.get().get(i))
-                    : encoding.read(in, types.get(i));
-        }
-        return arguments;
-    }
-
     /** Returns the call that the object is executing, if any. May be called on any thread. */
     Optional<RunningCall> running() {
         return running;
@@ -244,29 +330,37 @@ final class Invoker {
                 .isPresent();
     }
 
-    private Result call(
-            ServiceMethod method,
-            @Nullable Object[] arguments,
-            RunningCall call,
-            Function<@Nullable Object, Result> encode) {
+    private @Nullable Object callMethod(Decoded call) throws ReflectiveOperationException {
+        Optional<Registration> time = call.time().map(CallTime::set);
+        try {
+            return call.method().method().invoke(object.get(), call.arguments());
+        } finally {
+            time.ifPresent(Registration::close);
+        }
+    }
+
+    /** @param mayChangeState whether an {@link Error} leaves the state unknown, and is therefore thrown */
+    private Result call(Decoded decoded, boolean mayChangeState) {
+        ServiceMethod method = decoded.method();
+        RunningCall call = new RunningCall(method, decoded.chain());
         @Nullable RunningCall outer = byThread.put(Thread.currentThread(), call);
         running = Optional.of(call);
-        calledMethod = method;
         if (isActive) {
             active.put(Thread.currentThread(), service);
         }
         try {
-            Object value = method.method().invoke(object, arguments);
+            Object value = callMethod(decoded);
             // Wait for the result: the next call must not start before this one is complete.
-            return encode.apply(
-                    value != null && method.isAsynchronous()
-                            ? Blocking.get(Futures.of(value, method), MAX_MINUTES, TimeUnit.MINUTES)
-                            : value);
+            return decoded.encode()
+                    .apply(
+                            value != null && method.isAsynchronous()
+                                    ? Blocking.get(Futures.of(value, method), MAX_MINUTES, TimeUnit.MINUTES)
+                                    : value);
         } catch (InvocationTargetException | ExecutionException e) {
-            if (isStateful && e.getCause() instanceof Error error) {
+            if (mayChangeState && e.getCause() instanceof Error error) {
                 throw error;
             }
-            return result(ResultCodec.thrown(e.getCause() == null ? e : e.getCause()));
+            return result(ResultCodec.thrown(cause(e)));
         } catch (TimeoutException e) {
             return result(ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
                     + " returned did not complete within " + MAX_MINUTES + " minutes")));

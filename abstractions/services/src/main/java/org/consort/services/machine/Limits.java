@@ -39,6 +39,9 @@ final class Limits {
     /** Maximum size of a replication algorithm's state. */
     static final int REPLICATION_BYTES = 64 << 20;
 
+    /** Maximum size of a request before it gets its {@link Stamp}. */
+    static final int REQUEST_BYTES = ServiceCall.MAX_REQUEST_BYTES - Stamp.BYTES;
+
     /** Maximum size of an encoded result. */
     static final int RESULT_BYTES = 2 * ServiceCall.MAX_RESULT_BYTES;
 

@@ -34,7 +34,6 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
     private final Map<String, ValueEncoding> encodings = new ConcurrentHashMap<>();
     private final Map<String, ReplicationAlgorithm> algorithms;
     private final Map<Thread, String> active;
-    private final InitialFields.Cache initialFields;
     private final ValueEncoding plain = PlainEncoding.evolving(Optional.empty());
     private final List<Consumer<Map<String, ServiceInfo>>> listeners = new CopyOnWriteArrayList<>();
     private final Map<Thread, RunningCall> running = new ConcurrentHashMap<>();
@@ -46,16 +45,11 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
      *
      * @param algorithms the algorithms that are installed at this node, by name; the map may change
      * @param active the {@code active} services of all groups, by the thread that is running one of their methods
-     * @param initialFields the cache of the objects' initial fields, which all groups share
      */
-    LocalRegistry(
-            Map<String, ReplicationAlgorithm> algorithms,
-            Map<Thread, String> active,
-            InitialFields.Cache initialFields) {
+    LocalRegistry(Map<String, ReplicationAlgorithm> algorithms, Map<Thread, String> active) {
         super(new ServiceCounters());
         this.algorithms = algorithms;
         this.active = active;
-        this.initialFields = initialFields;
     }
 
     /** Takes over the objects' progress that earlier versions of the bundle have recorded. */
@@ -102,8 +96,7 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
         ValueEncoding encoding = spec.encoding().orElse(plain);
         new ServiceInterface(spec.type()).check(encoding);
         ObjectProgress progress = ObjectProgress.of(kept, spec.name(), spec.object());
-        RegisteredObject object =
-                new RegisteredObject(spec, algorithm.isActive(), encoding, running, active, progress, initialFields);
+        RegisteredObject object = new RegisteredObject(spec, algorithm.isActive(), encoding, running, active, progress);
         RegisteredObject present = registered.merge(spec.name(), object, (old, next) -> old);
         if (present != object && !present.replace(object)) {
             throw new IllegalStateException(
@@ -118,6 +111,10 @@ final class LocalRegistry extends ModelRegistry<ServicesStateMachine, ServiceCou
             if (present.latest() == object && present.close()) {
                 registered.remove(spec.name(), present);
                 kept.values().removeIf(ObjectProgress::isStale);
+                if (present.object().isSupplied()) {
+                    // The progress would keep that object alive.
+                    kept.remove(spec.name(), progress.fields());
+                }
                 notifyMachine(spec.name());
             }
         };

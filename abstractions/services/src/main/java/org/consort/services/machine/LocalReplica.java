@@ -166,12 +166,11 @@ final class LocalReplica {
                 .anyMatch(member -> !member.equals(machine.self()))) {
             registered.ifPresent(RegisteredObject::servedElsewhere);
         }
-        conditions.showDifferingFields(
-                registered.map(RegisteredObject::differingFields).orElse(List.of()));
         updateStandby();
         conditions.showReplica(
                 registered, isServing || standby.filter(StandbyStatus::isReady).isPresent());
         conditions.showSaving(writer.map(CheckpointWriter::savingSeconds).orElse(0));
+        conditions.showRollout(service());
         if (service().filter(conditions::showState).isPresent()) {
             machine.tickLater(this);
         }
@@ -323,9 +322,13 @@ final class LocalReplica {
                             "the service was removed after the object had failed: register a new object"));
             return;
         }
+        List<String> differing = service.releases().differingFields(role);
+        if (!isServing
+                && attached.filter(begun -> !begun.hasCompared(differing)).isPresent()) {
+            detach();
+        }
         AttachedObject current = attached.orElseGet(() -> new AttachedObject(service, this, registered));
         attached = Optional.of(current);
-        registered.noteDifferingFields(service.releases().differingFields(role));
         if (!current.hasBegun() && !role.awaitsCheckpoint()) {
             begin(service, registered, current);
         }
@@ -397,7 +400,7 @@ final class LocalReplica {
         if (registered.executed().index() < service.state().forkIndex()) {
             registered.diverged().set(true);
         }
-        current.begin(acceptsReplay);
+        current.begin(acceptsReplay, service.releases().differingFields(role().orElseThrow()));
     }
 
     private void serve(ReplicatedService service, RegisteredObject registered, AttachedObject current) {
@@ -412,8 +415,8 @@ final class LocalReplica {
         if (!registered.isClosed()) {
             current.beginVoting();
         }
-        if (registered.methods().hasReadOnly()) {
-            machine.router().reads().listen();
+        if (registered.methods().hasReadOnly() || registered.endpoint().isPresent()) {
+            machine.router().direct().listen();
         }
         registered.setStandbyReason("");
         reportReady(registered);
@@ -445,7 +448,8 @@ final class LocalReplica {
                 .ifPresent(cause -> writer.orElseThrow().failed(cause));
         Optional<SavedState> state = last.flatMap(ObjectExecutor.Saved::state);
         state.ifPresent(saved -> writer.orElseThrow().adopt(last.orElseThrow().through(), saved));
-        retirement = Optional.of(state.isPresent() ? Retirement.SAVING : Retirement.WITHDRAWN);
+        Retirement unsaved = closed.isStalled() ? Retirement.STALLED : Retirement.WITHDRAWN;
+        retirement = Optional.of(state.isPresent() ? Retirement.SAVING : unsaved);
         // Keep the executor of an active object, because its votes still count. Stop any other executor, because a
         // speculative attempt may have overlapped with the user's changes to the closed object.
         attached.filter(current -> !closed.descriptor().isActive())
@@ -495,19 +499,19 @@ final class LocalReplica {
      * @param what completes the sentence "The object can't ..."
      */
     void failed(String what, Throwable cause) {
-        boolean differs = cause instanceof ResultMismatchException;
-        boolean isReplay = differs && isReplaying;
-        String reason =
-                differs ? whyDiffers(cause, isReplay) : "the object can't " + what + ": " + ResultCodec.describe(cause);
+        boolean differs = cause instanceof FieldMismatchException || cause instanceof ResultMismatchException;
+        hasReplayDiffered = differs && isReplaying;
+        String reason = differs
+                ? ServiceConditions.whyDiffers(name, cause, hasReplayDiffered)
+                : "the object can't " + what + ": " + ResultCodec.describe(cause);
         retirement = Optional.of(new Retirement(differs ? Cause.DIFFERS : Cause.FAILED, reason));
-        hasReplayDiffered = isReplay;
         fail(reason, cause);
         reconcile();
     }
 
     /**
-     * Reports a call that has been running for too long. The object counts as failed if other replicas have already
-     * finished that call.
+     * Reports a call that has been running for too long. The object counts as failed if it
+     * {@linkplain AttachedObject#isHoldingUp holds up} the service.
      *
      * @param why a description of the stalled call, or an empty string if there is none
      */
@@ -515,7 +519,7 @@ final class LocalReplica {
         conditions.showStall(why);
         if (!why.isEmpty()
                 && isServing
-                && attached.filter(AttachedObject::isBehind).isPresent()) {
+                && attached.filter(AttachedObject::isHoldingUp).isPresent()) {
             failed("keep up with the other replicas", new IllegalStateException(why));
         }
     }
@@ -536,15 +540,6 @@ final class LocalReplica {
         conditions.clearObject();
         object.ifPresent(failed -> reportFailure(failed, reason, cause));
         object = Optional.empty();
-    }
-
-    private String whyDiffers(Throwable mismatch, boolean isReplay) {
-        return isReplay
-                ? "the replay of the calls since the last checkpoint differs: " + mismatch.getMessage()
-                        + ". Start the release that executed these calls, and then update it. To discard their results"
-                        + " instead, " + ServiceConditions.howToAccept(name)
-                : "the replica was ejected, because " + mismatch.getMessage()
-                        + ". Check that the object is deterministic, and that all replicas apply the same rules";
     }
 
     /** See {@link org.consort.service.Services#acceptReplay}. Returns false if there is nothing to accept. */

@@ -39,7 +39,9 @@ record MethodName(String signature, String alias) {
     /** Returns the method name in a request. The signature is empty if the request is malformed. */
     static MethodName of(ByteBuffer request) {
         try {
-            return read(ByteReader.of(request));
+            ByteReader in = ByteReader.of(request);
+            Stamp.read(in);
+            return read(in);
         } catch (MalformedException e) {
             return new MethodName("", "");
         }

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -75,6 +76,7 @@ final class ObjectExecutor {
     private final ExecutedCalls executed;
     private final StateMachineContext context;
     private final Listener listener;
+    private final Executor workers;
 
     /**
      * The flag of the most recently posted step if that step loads a whole state. Setting the flag skips the load,
@@ -83,6 +85,7 @@ final class ObjectExecutor {
     private Optional<AtomicBoolean> skippableLoad = Optional.empty();
 
     private byte[] lastWhole = new byte[0];
+    private volatile Optional<byte[]> runningRead = Optional.empty();
     private volatile boolean hasFailed;
     private volatile boolean over;
     private volatile boolean isRunning;
@@ -93,6 +96,7 @@ final class ObjectExecutor {
         this.executed = registered.executed();
         this.context = context;
         this.listener = listener;
+        this.workers = registered.endpoint().map(Endpoint::threads).orElse(context::work);
     }
 
     /** Stops the executor and suppresses all further reports to the listener. Must be called on the group's thread. */
@@ -105,11 +109,23 @@ final class ObjectExecutor {
      * checkpoint or of one of the operations, it continues from there without loading.
      *
      * @param acceptsMismatches whether results that differ from the confirmed results are accepted as if they matched
+     * @param differingFields the fields whose initial values differ from another replica's. Each has to be a part of
+     *     the state, and so be changed by the load
      */
-    void begin(Checkpoint checkpoint, List<ServiceOperation> operations, boolean acceptsMismatches) {
+    void begin(
+            Checkpoint checkpoint,
+            List<ServiceOperation> operations,
+            boolean acceptsMismatches,
+            List<String> differingFields) {
         post("load the state", () -> {
             if (registered.diverged().getAndSet(false) || !executed.isAt(checkpoint, operations)) {
                 load(checkpoint);
+            }
+            List<String> settings = registered
+                    .fields()
+                    .unchanged(differingFields, registered.object().get());
+            if (!settings.isEmpty() && !acceptsMismatches) {
+                throw new FieldMismatchException(settings);
             }
         });
         post("catch up", () -> {
@@ -122,11 +138,13 @@ final class ObjectExecutor {
         });
     }
 
-    /** Checks that the object can load a checkpoint, and can save the state for a rollback. */
+    /** Checks that the object can load a checkpoint, can save the state for a rollback, and can drop it again. */
     void beginTrial(Checkpoint checkpoint, long limitBytes) {
         post("load the state", () -> load(checkpoint));
-        post("save the state", () -> {
-            saveTo(new CheckpointOutput(limitBytes, false));
+        post("save the state", () -> saveTo(new CheckpointOutput(limitBytes, false)));
+        post("load the state", () -> {
+            executed.clear();
+            registered.object().unload();
             report(listener::caughtUp);
         });
     }
@@ -134,7 +152,7 @@ final class ObjectExecutor {
     private void load(Checkpoint checkpoint) throws IOException {
         executed.clear();
         if (registered.isStateful()) {
-            ((Replicated) registered.object()).load(checkpoint.open());
+            registered.object().load(checkpoint.open());
         }
         executed.startAt(checkpoint);
         lastWhole = new byte[0];
@@ -165,7 +183,7 @@ final class ObjectExecutor {
         if (operation.isCall()) {
             execute(operation, acceptsMismatch);
             return;
-        } else if (!(registered.object() instanceof Incremental incremental)) {
+        } else if (!(registered.object().get() instanceof Incremental incremental)) {
             throw new IOException(
                     "it does not implement " + Incremental.class.getName() + ", but an object of another member does");
         } else if (!executed.include(operation)) {
@@ -227,11 +245,11 @@ final class ObjectExecutor {
             return StateChange.NONE;
         }
         BoundedOutput out = new BoundedOutput(StateChange.MAX_BYTES);
-        if (registered.object() instanceof Incremental incremental) {
+        if (registered.object().get() instanceof Incremental incremental) {
             incremental.takeChanges(out);
             return new StateChange(false, ByteBuffer.wrap(out.toByteArray()));
         }
-        ((Replicated) registered.object()).save(out);
+        ((Replicated) registered.object().get()).save(out);
         byte[] whole = out.toByteArray();
         boolean same = Arrays.equals(whole, lastWhole);
         lastWhole = whole;
@@ -241,16 +259,16 @@ final class ObjectExecutor {
     /** Executes a read-only call after all steps that were posted before. */
     void read(byte[] request, Consumer<ByteBuffer> then) {
         post("execute a read-only call", () -> {
-            try {
-                ByteBuffer result = registered.invoker().invoke(ByteBuffer.wrap(request));
-                report(() -> then.accept(result));
-            } catch (RuntimeException | Error e) {
-                // Report the error as the call's result. Without a result, the call would be retried through the log,
-                // and might make all other replicas fail too.
-                report(() -> then.accept(ResultCodec.thrown(e)));
-                throw e;
-            }
+            runningRead = Optional.of(request);
+            ByteBuffer result = registered.invoker().query(ByteBuffer.wrap(request));
+            runningRead = Optional.empty();
+            report(() -> then.accept(result));
         });
+    }
+
+    /** Returns true if the object is executing this request of {@link #read}, and that call has stalled. */
+    boolean isStalledBy(byte[] request) {
+        return runningRead.filter(running -> running == request).isPresent() && registered.isStalled();
     }
 
     /**
@@ -295,7 +313,7 @@ final class ObjectExecutor {
     }
 
     private SavedState saveTo(CheckpointOutput out) throws IOException {
-        ((Replicated) registered.object()).save(out);
+        ((Replicated) registered.object().get()).save(out);
         return out.finish();
     }
 
@@ -328,7 +346,7 @@ final class ObjectExecutor {
 
     private void post(String what, Step step) {
         skippableLoad = Optional.empty();
-        registered.executor().post(() -> guard(what, step), context::work);
+        registered.executor().post(() -> guard(what, step), workers::execute);
     }
 
     private void guard(String what, Step step) {

@@ -33,7 +33,11 @@ import org.consort.spi.service.ServiceMethod;
  * @param components the IDs of all parts of the arguments and results. There are also IDs for each signature, and for
  *     each method that is read-only
  */
-record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
+record OfferedMethods(Map<String, Method> byName, Set<Integer> components, boolean hasReadOnly) {
+
+    OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
+        this(byName, components, byName.values().stream().anyMatch(Method::isReadOnly));
+    }
 
     static final OfferedMethods NONE = new OfferedMethods(Map.of(), Set.of());
 
@@ -152,10 +156,6 @@ record OfferedMethods(Map<String, Method> byName, Set<Integer> components) {
 
     boolean isReadOnly(MethodName method) {
         return method.in(byName).filter(Method::isReadOnly).isPresent();
-    }
-
-    boolean hasReadOnly() {
-        return byName.values().stream().anyMatch(Method::isReadOnly);
     }
 
     /** Returns the IDs of the components that all given objects support. */

@@ -30,7 +30,9 @@ final class RegisteredObject {
     private final ServiceDescriptor descriptor;
     private final String release;
     private final InitialFields fields;
+    private final ServiceObject object;
     private final Invoker invoker;
+    private final Optional<Endpoint> endpoint;
     private final SequentialExecutor executor;
     private final SequentialExecutor calls = new SequentialExecutor();
     private final ExecutedCalls executed;
@@ -42,7 +44,6 @@ final class RegisteredObject {
     private volatile Optional<RegisteredObject> replacement = Optional.empty();
     private volatile Optional<Failure> failure = Optional.empty();
     private volatile String standbyReason = "";
-    private volatile List<String> differingFields = List.of();
     private volatile boolean hasLoaded;
     private final CompletableFuture<Boolean> servedElsewhere = new CompletableFuture<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -55,8 +56,7 @@ final class RegisteredObject {
             ValueEncoding encoding,
             Map<Thread, RunningCall> running,
             Map<Thread, String> active,
-            ObjectProgress progress,
-            InitialFields.Cache initialFields) {
+            ObjectProgress progress) {
         this.spec = spec;
         this.descriptor = new ServiceDescriptor(
                 spec.name(),
@@ -69,11 +69,13 @@ final class RegisteredObject {
                 ? spec.release().orElseGet(() -> ReleaseFingerprint.of(spec.name(), spec.object()))
                 : Releases.NONE;
         this.fields = descriptor.replaysCalls() && spec.release().isEmpty()
-                ? initialFields.of(spec.object(), progress)
+                ? InitialFields.of(spec.object())
                 : InitialFields.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);
-        this.invoker = new Invoker(spec, isActive, encoding, methods.components(), running, active);
+        this.object = new ServiceObject(spec, fields, progress);
+        this.invoker = new Invoker(spec, object, isActive, encoding, methods.components(), running, active);
+        this.endpoint = spec.executor().map(threads -> new Endpoint(invoker, threads, isClosed::get));
         this.executor = new SequentialExecutor(progress);
         this.executed = new ExecutedCalls(progress);
         this.diverged = progress.field("diverged", new AtomicBoolean());
@@ -129,27 +131,23 @@ final class RegisteredObject {
         return fields;
     }
 
-    /**
-     * Records the fields in which this object differs from another replica's object. The last difference is remembered
-     * even after the other object has stopped, because the states may have diverged.
-     */
-    void noteDifferingFields(List<String> names) {
-        if (!names.isEmpty()) {
-            differingFields = names;
-        }
-    }
-
-    List<String> differingFields() {
-        return differingFields;
-    }
-
     /** Returns true if the replica recorded in the log has this object's release and interface. */
     boolean matches(Replica role) {
         return release.equals(role.release()) && methods.equals(role.methods());
     }
 
-    Object object() {
-        return spec.object();
+    ServiceObject object() {
+        return object;
+    }
+
+    /** Returns the endpoint that executes this object's calls concurrently, if the object has an executor. */
+    Optional<Endpoint> endpoint() {
+        return endpoint;
+    }
+
+    /** Returns true if the object is still executing a call that has stalled. */
+    boolean isStalled() {
+        return invoker.running().filter(RunningCall::isStalled).isPresent();
     }
 
     ServiceProperties properties() {
@@ -170,7 +168,7 @@ final class RegisteredObject {
      */
     boolean replace(RegisteredObject next) {
         boolean same = !isClosed()
-                && next.object() == object()
+                && next.spec.object() == spec.object()
                 && next.descriptor().equals(descriptor())
                 && next.release.equals(release);
         replacement = same ? Optional.of(next) : replacement;

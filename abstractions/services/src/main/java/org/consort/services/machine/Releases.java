@@ -4,9 +4,12 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.consort.MemberId;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.services.machine.Deployments.Arrival;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -18,8 +21,10 @@ import org.consort.spi.ByteWriter;
  * release serve, and the state passes from one release to another only as a checkpoint. A replica of another release
  * loads a checkpoint, to prove that it can, and is then {@link Role#STANDBY}.
  *
- * <p>The release with the most replicas takes over. In this <em>handover</em>, calls pause, a serving replica writes a
- * checkpoint of all calls, the serving replicas stand by, and the replicas of the next release load the checkpoint.
+ * <p>Another release takes over only on purpose: when it is {@linkplain Deployments deployed} at as many replicas as
+ * the serving release has, when the last serving replica is stopped after it was deployed, or on an operator's command.
+ * In this <em>handover</em>, calls pause, a serving replica writes a checkpoint of all calls, the serving replicas
+ * stand by, and the replicas of the next release load the checkpoint.
  *
  * <p>A service that never {@linkplain ServiceDescriptor#replaysCalls replays calls} has only the release {@link #NONE}.
  */
@@ -29,6 +34,7 @@ final class Releases {
 
     private final ReplicatedService service;
     private final Replicas replicas;
+    private final Deployments deployments;
 
     /** The release whose replicas serve, or are loading the state to serve. */
     private String current = NONE;
@@ -36,7 +42,7 @@ final class Releases {
     /** The release that should serve. It differs from {@link #current} while a handover is due. */
     private String next = NONE;
 
-    /** The release that has executed the calls since the checkpoint. */
+    /** The release that has served last, and so has executed the calls since the checkpoint. */
     private String original = NONE;
 
     /**
@@ -51,6 +57,11 @@ final class Releases {
     Releases(ReplicatedService service) {
         this.service = service;
         this.replicas = service.replicas();
+        this.deployments = new Deployments(replicas);
+    }
+
+    Deployments deployments() {
+        return deployments;
     }
 
     String current() {
@@ -90,9 +101,32 @@ final class Releases {
         return isHandingOver() && isSaved();
     }
 
-    /** Whether no replica may serve: there is none, or each would have to replay the calls of another release. */
+    /** Whether no replica may serve: there is none, or each has a release that can't take over by itself. */
     boolean isBlocked() {
-        return replicas.all().stream().noneMatch(this::mayServe);
+        return replicas.all().stream()
+                .filter(replica -> isLevelZero() || !replica.is(Role.STANDBY) || isCandidate(replica.release()))
+                .noneMatch(this::mayServe);
+    }
+
+    private boolean isCandidate(String release) {
+        return release.equals(next) || release.equals(current) || release.equals(original);
+    }
+
+    /** Whether a deployed release stands by while only one replica serves. */
+    boolean dependsOnLastReplica() {
+        return service.serving().size() == 1
+                && !isHandingOver()
+                && pending().findAny().isPresent();
+    }
+
+    /** Returns the standby replicas that were deployed since the last takeover, the earliest first. */
+    private Stream<Replica> pending() {
+        return replicas.with(Role.STANDBY).stream()
+                .filter(replica -> !isCurrent(replica) && deployments.isPending(replica));
+    }
+
+    private boolean isLevelZero() {
+        return service.machine().level() < Levels.DEPLOYMENTS;
     }
 
     private boolean isSaved() {
@@ -112,13 +146,72 @@ final class Releases {
     // ---- log events
 
     /**
-     * Puts a replica of another release on standby after it has loaded a checkpoint. From now on, its release wins a
-     * tie in the number of replicas. A rollout therefore hands over when a node starts, and does not depend on how the
-     * last old node stops.
+     * Puts a replica of another release on standby after it has loaded a checkpoint. A deployment wins a tie in the
+     * number of replicas. A rollout therefore hands over when a node starts, and does not depend on how the last old
+     * node stops.
      */
     void loaded(Replica replica, long index) {
         replicas.put(replica.withRole(Role.STANDBY, index));
-        next = replica.release();
+        if (isLevelZero()) {
+            next = replica.release();
+            return;
+        }
+        Arrival arrival = deployments.loaded(replica);
+        if (arrival != Arrival.RESTART && lead(replica.release()) >= (arrival == Arrival.AMBIGUOUS ? 1 : 0)) {
+            next = replica.release();
+        }
+    }
+
+    /** Records that a replica of the current release serves. A rollback can cancel a handover that is still due. */
+    void served(Replica replica) {
+        if (!isLevelZero()
+                && !replica.release().equals(NONE)
+                && deployments.loaded(replica) != Arrival.RESTART
+                && lead(next) < 0) {
+            next = current;
+        }
+    }
+
+    /** Returns how many more replicas were deployed with this release than the current release has. */
+    private long lead(String release) {
+        return pending().filter(replica -> replica.release().equals(release)).count()
+                - replicas.all().stream()
+                        .filter(replica -> isCurrent(replica) && !replica.is(Role.SAVING))
+                        .count();
+    }
+
+    /** Lets the release that was deployed last take over, because the last serving replica is being stopped. */
+    void lastReplicaStops() {
+        if (next.equals(current)) {
+            pending()
+                    .filter(replica -> !service.machine().departures().isLeaving(replica.member()))
+                    .forEach(replica -> next = replica.release());
+        }
+    }
+
+    /**
+     * Applies an operator's command that the given member's release takes over. Returns the reason if it is refused.
+     */
+    Optional<String> promote(MemberId member) {
+        Optional<Replica> standby = replicas.of(member).filter(replica -> replica.is(Role.STANDBY));
+        if (standby.isEmpty()) {
+            return Optional.of("this node has no replica that stands by");
+        } else if (!isSaved()
+                && !mayServe(standby.get())
+                && !service.checkpoints().isPossible()) {
+            return Optional.of("release '" + original + "' has not saved its last calls; the status says what to do");
+        }
+        next = standby.get().release();
+        return Optional.empty();
+    }
+
+    /** Begins to remember deployments, because the version level has been raised. May be called repeatedly. */
+    void levelChanged() {
+        if (!isLevelZero() && service.descriptor().replaysCalls()) {
+            replicas.all().stream()
+                    .filter(replica -> replica.is(Role.READY) || replica.is(Role.STANDBY))
+                    .forEach(deployments::adopt);
+        }
     }
 
     /** Puts a serving replica on standby during a handover, after it has answered all its callers. */
@@ -134,7 +227,10 @@ final class Releases {
     /** Applies an operator's decision that the given member's release may replay the calls of the original release. */
     void accept(MemberId member) {
         if (isBlocked()) {
-            replicas.of(member).ifPresent(replica -> accepted = replica.release());
+            replicas.of(member).ifPresent(replica -> {
+                accepted = replica.release();
+                next = isLevelZero() ? next : accepted;
+            });
         }
     }
 
@@ -143,25 +239,57 @@ final class Releases {
      * role of a serving replica.
      */
     void settle(long index) {
-        if (!replicas.has(Role.READY) && !replicas.has(Role.SAVING)) {
-            switchTo(strongest(this::mayServe), index);
+        boolean isServing = replicas.has(Role.READY);
+        if (!isServing && !replicas.has(Role.SAVING)) {
+            switchTo(isLevelZero() ? strongest(this::mayServe) : successor(), index);
         }
-        if (replicas.has(Role.READY) || !service.hasUnsavedResults()) {
-            original = current;
+        if (isServing || !service.hasUnsavedResults()) {
+            if (isServing && !original.equals(current)) {
+                deployments.takenOver();
+            }
+            original = isServing || isLevelZero() ? current : original;
             accepted = current;
             originalFields = replicas.with(Role.READY).stream()
                     .map(Replica::fields)
                     .findFirst()
                     .orElse(InitialFields.NONE);
         }
-        next = strongest(replica -> true);
+        if (isLevelZero()) {
+            next = strongest(replica -> true);
+        } else if (replicas.with(Role.STANDBY).stream().noneMatch(this::isNext)) {
+            next = current;
+        }
+        if (service.machine().departures().stopsAll(service.serving())) {
+            lastReplicaStops();
+        }
         if (!isHandingOver()) {
             replicas.with(Role.STANDBY).stream().filter(this::isCurrent).forEach(replica -> reload(replica, index));
         }
     }
 
+    /**
+     * Returns the release whose replicas load the state while none serves. A release that has lost all its replicas
+     * before it could serve has not replaced the original one.
+     */
+    private String successor() {
+        if (!service.state().hasCheckpoint()) {
+            return replicas.with(Role.LOADING).stream()
+                    .map(Replica::release)
+                    .findFirst()
+                    .orElse(current);
+        }
+        return Stream.of(next, current, original)
+                .filter(release -> replicas.all().stream()
+                        .anyMatch(replica -> replica.release().equals(release)
+                                && (isCurrent(replica) || replica.is(Role.STANDBY))
+                                && mayServe(replica)))
+                .findFirst()
+                .orElse(current);
+    }
+
     private void switchTo(String release, long index) {
         if (!release.equals(current)) {
+            next = next.equals(current) && !isLevelZero() ? release : next;
             current = release;
             // An object of the previous release may have executed calls that the new release executes differently.
             service.state().fork(index);
@@ -179,8 +307,8 @@ final class Releases {
     }
 
     /**
-     * Returns the release with the most replicas among the candidates. A replica of a release other than the current
-     * one counts only once it has loaded a checkpoint.
+     * Returns the release with the most replicas among the candidates, which is the choice in logs of level 0. A
+     * replica of a release other than the current one counts only once it has loaded a checkpoint.
      */
     private String strongest(Predicate<Replica> isCandidate) {
         Map<String, Integer> counts = new HashMap<>();

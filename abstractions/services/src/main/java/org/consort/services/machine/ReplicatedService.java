@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.consort.Delivery;
 import org.consort.MemberId;
 import org.consort.Outcome;
@@ -34,6 +35,11 @@ import org.consort.spi.replication.StateChange;
  */
 final class ReplicatedService implements ReplicationContext {
 
+    /**
+     * A call whose time is further behind the previous call's keeps its time, so a wrong clock does no lasting harm.
+     */
+    private static final long CLOCK_SKEW_MILLIS = 60_000;
+
     private final ServicesStateMachine machine;
     private final ServiceDescriptor descriptor;
     private final long generation;
@@ -43,6 +49,8 @@ final class ReplicatedService implements ReplicationContext {
     private final Checkpoints checkpoints;
     private final Releases releases;
     private final Replication replication;
+    private final CallRounds rounds = new CallRounds();
+    private long lastCallMillis;
     private CallIds ids;
     private final AtomicLong calls = new AtomicLong();
 
@@ -53,6 +61,8 @@ final class ReplicatedService implements ReplicationContext {
 
     // The following fields are local to this member, and are not replicated.
     private final WaitingCallers callers;
+    private final Readers readers;
+    private final CallRetries retries;
     private final AtomicLong mismatches = new AtomicLong();
     private Optional<String> refusal = Optional.empty();
     private ByteBuffer currentMessage = StateMachine.NOTHING;
@@ -60,7 +70,6 @@ final class ReplicatedService implements ReplicationContext {
 
     // These fields are published for other threads to read.
     private volatile ServiceInfo publishedInfo;
-    private volatile Optional<Replica> publishedReader = Optional.empty();
     private volatile boolean isBacklogged;
 
     /**
@@ -74,6 +83,8 @@ final class ReplicatedService implements ReplicationContext {
         this.generation = generation;
         this.state = state;
         this.callers = new WaitingCallers(machine.router());
+        this.readers = new Readers(this);
+        this.retries = new CallRetries(this);
         this.checkpoints = new Checkpoints(this);
         this.releases = new Releases(this);
         this.ids = new CallIds(machine.router()::resultUnknown);
@@ -136,6 +147,14 @@ final class ReplicatedService implements ReplicationContext {
         return ids;
     }
 
+    Readers readers() {
+        return readers;
+    }
+
+    CallRetries retries() {
+        return retries;
+    }
+
     LocalReplica local() {
         return machine.localReplica(name());
     }
@@ -178,12 +197,41 @@ final class ReplicatedService implements ReplicationContext {
         replication.restore(in);
     }
 
+    /** Writes the replicated state that level 1 has added. */
+    void saveLevelOne(ByteWriter out) {
+        rounds.save(out.putLong(lastCallMillis));
+        releases.deployments().save(out);
+    }
+
+    void restoreLevelOne(ByteReader in) {
+        lastCallMillis = in.getLong();
+        rounds.restore(in);
+        releases.deployments().restore(in);
+    }
+
     // ---- calls
+
+    /** Returns the request with the time of its call, which is not before that of the previous call. */
+    ByteBuffer stamp(long callerMillis, ByteBuffer request) {
+        boolean isBehind = callerMillis < lastCallMillis && callerMillis >= lastCallMillis - CLOCK_SKEW_MILLIS;
+        lastCallMillis = isBehind ? lastCallMillis : callerMillis;
+        return ByteBuffer.wrap(Stamp.prepend(lastCallMillis, request));
+    }
 
     /**
      * Processes a call that the log has ordered. Returns the reason if the call is refused, or empty if it is accepted.
      */
-    Optional<Refusal> call(ServiceCall call, String encoding) {
+    Optional<Refusal> call(ServiceCall call, String encoding, long round) {
+        Optional<Refusal> refused = rounds.isRefused(call.origin(), round)
+                ? busy("earlier calls of this node are waiting")
+                : call(call, encoding);
+        if (refused.isPresent() && refused.get().reason() == Outcome.Reason.BUSY) {
+            rounds.refuse(call.origin(), round);
+        }
+        return refused;
+    }
+
+    private Optional<Refusal> call(ServiceCall call, String encoding) {
         Optional<Refusal> refused = checkTarget(encoding).or(() -> checkCapacity(call));
         if (refused.isPresent()) {
             return refused;
@@ -238,7 +286,7 @@ final class ReplicatedService implements ReplicationContext {
             return new Refusal(
                     Outcome.Reason.NO_SUCH_TARGET,
                     "service '" + name() + "' waits for release '" + releases.original()
-                            + "', which has stopped without a checkpoint; the status of its nodes says what to do");
+                            + "', which has no replica now; the status of its nodes says what to do");
         }
         return replicas.has(Role.LOADING) || replicas.has(Role.STANDBY)
                 ? busy("its object is loading the state").orElseThrow()
@@ -287,6 +335,8 @@ final class ReplicatedService implements ReplicationContext {
      */
     boolean isAwaited() {
         return !callers.isEmpty()
+                || readers.isAwaited()
+                || !retries.isEmpty()
                 || local().isWithdrawing()
                 || local().attached().filter(AttachedObject::owesCheckpoint).isPresent();
     }
@@ -396,23 +446,6 @@ final class ReplicatedService implements ReplicationContext {
         }
     }
 
-    /**
-     * Returns the member that should execute this request without the log, or empty unless the request's method is
-     * read-only. May be called on any thread.
-     */
-    Optional<MemberId> reader(byte[] request) {
-        return publishedReader
-                .filter(replica -> replica.methods().isReadOnly(MethodName.of(ByteBuffer.wrap(request))))
-                .map(Replica::member);
-    }
-
-    /** Returns this member's object if it may execute this request without the log. */
-    Optional<AttachedObject> objectFor(byte[] request) {
-        return reader(request)
-                .filter(reader -> reader.equals(self()) && local().isServing())
-                .flatMap(reader -> local().attached());
-    }
-
     // ---- replicas
 
     /**
@@ -463,6 +496,7 @@ final class ReplicatedService implements ReplicationContext {
         }
         checkpoints.failures().retry();
         replicas.put(loaded.get().withRole(Role.READY, index));
+        releases.served(loaded.get());
     }
 
     /** Applies a member's report that its object has stopped, and removes the member's replica. */
@@ -477,6 +511,10 @@ final class ReplicatedService implements ReplicationContext {
         if (!replicas.has(Role.READY) && !callers.isEmpty()) {
             // Do not fail the callers yet, because during an update the next object will answer them.
             machine.limitWait(this::failCallersIfAbandoned);
+        }
+        boolean isOnPurpose = why.cause() == Retirement.Cause.WITHDRAWN || why.cause() == Retirement.Cause.SAVING;
+        if (isOnPurpose && retired.get().is(Role.READY) && !replicas.has(Role.READY)) {
+            releases.lastReplicaStops();
         }
         // Treat an object of another release as simply withdrawn. It has executed no calls, so it has nothing to save
         // and no call can have made it fail.
@@ -496,29 +534,56 @@ final class ReplicatedService implements ReplicationContext {
     }
 
     /**
-     * Discards the unconfirmed calls after the last replica has failed, because one of them may make every object fail.
-     * This is safe, since no caller has seen an effect of an unconfirmed call.
+     * Discards the unconfirmed calls after the last replica has failed or crashed, because one of them may end every
+     * object. This is safe, since no caller has seen an effect of an unconfirmed call.
      */
     private void discardUnconfirmedCalls(String reason) {
         countVotes(List.of());
         List<Long> discarded = votes.discardOpen();
         for (long call : discarded) {
             state.discardLast();
-            lost(
-                    call,
-                    "all replicas of service '" + name() + "' have failed, so the call has no effect on its state: "
-                            + reason);
-            ids.remove(call);
+            discarded(call, reason);
         }
         if (!discarded.isEmpty()) {
             // Remove the replicas that are loading or saving, because their objects may have executed the discarded
             // calls.
             replicas.removeIf(releases::isCurrent);
         }
+        if (machine.level() >= Levels.DISCARDED_CALLS) {
+            replication.replicaLost(List.of()).forEach(call -> discarded(call, reason));
+        }
     }
 
-    void viewChanged() {
-        replicas.removeIf(replica -> !machine.present().contains(replica.member()));
+    private void discarded(long call, String reason) {
+        lost(
+                call,
+                "the replicas of service '" + name() + "' have failed, so the call has no effect on its state: "
+                        + reason);
+        ids.remove(call);
+    }
+
+    /** @param leaving the members that had announced their leave before this view */
+    void viewChanged(Set<MemberId> leaving) {
+        Predicate<MemberId> isGone = member -> !machine.present().contains(member);
+        // An object that has written the checkpoint for its leave did not hang, so the next one takes its calls over.
+        Set<MemberId> unsuspected = checkpoints.isRequested() ? Set.of() : leaving;
+        boolean hasLostObject = replicas.all().stream()
+                .filter(replica -> !descriptor.replaysCalls() || !unsuspected.contains(replica.member()))
+                .anyMatch(replica ->
+                        isGone.test(replica.member()) && releases.isCurrent(replica) && !replica.is(Role.STANDBY));
+        replicas.removeIf(replica -> isGone.test(replica.member()));
+        if (hasLostObject && machine.level() >= Levels.DISCARDED_CALLS) {
+            String reason = "their nodes have left the group";
+            List<MemberId> remaining =
+                    replicas.with(Role.READY).stream().map(Replica::member).toList();
+            if (remaining.isEmpty()) {
+                discardUnconfirmedCalls(reason);
+            } else {
+                replication.replicaLost(remaining).forEach(call -> discarded(call, reason));
+            }
+        }
+        rounds.retain(machine.present());
+        readers.giveUp(isGone, "the member that executed the call of service '" + name() + "' is gone");
         settle();
         failCallersIfAbandoned();
     }
@@ -531,16 +596,16 @@ final class ReplicatedService implements ReplicationContext {
 
     /** Updates all state that depends on the replicas or the checkpoint, after either has changed. */
     void settle() {
-        List<Replica> ready = replicas.with(Role.READY);
         List<MemberId> before = serving;
-        serving = ready.stream().map(Replica::member).toList();
+        serving = replicas.with(Role.READY).stream().map(Replica::member).toList();
         countVotes(serving);
         releases.settle(machine.index());
         methods = replicas.methods(releases.current());
         Set<Integer> common = OfferedMethods.commonComponents(methods);
         components = common.equals(components) ? components : common;
         checkpoints.settle();
-        publish(ready);
+        readers.settle();
+        publishInfo();
         local().reconcile();
         if (!serving.equals(before) || !machine.present().equals(reportedMembers)) {
             reportedMembers = machine.present();
@@ -549,15 +614,7 @@ final class ReplicatedService implements ReplicationContext {
         machine.departures().check();
     }
 
-    private void publish(List<Replica> ready) {
-        // Nodes without a replica spread their reads over the replicas.
-        publishedReader = ready.stream()
-                .filter(replica -> replica.member().equals(self()))
-                .findAny()
-                .or(() -> ready.isEmpty()
-                        ? Optional.empty()
-                        : Optional.of(ready.get(Math.floorMod(self().name().hashCode(), ready.size()))))
-                .filter(replica -> replica.methods().hasReadOnly());
+    private void publishInfo() {
         ServiceInfo now = descriptor.info(generation, replicas.info());
         if (!now.equals(publishedInfo)) {
             publishedInfo = now;
@@ -569,6 +626,8 @@ final class ReplicatedService implements ReplicationContext {
     void end(String why) {
         lostAll(why);
         ids.giveUpAll();
+        readers.giveUp(reader -> true, why);
+        retries.end();
         checkpoints.failCallers(new OutcomeUnknownException(why));
     }
 

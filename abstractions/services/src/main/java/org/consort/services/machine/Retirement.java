@@ -13,6 +13,9 @@ record Retirement(Cause cause, String reason) {
     static final Retirement WITHDRAWN = new Retirement(Cause.WITHDRAWN, "");
     static final Retirement SAVING = new Retirement(Cause.SAVING, "");
 
+    /** The object is closed while it hangs in a call, which the next object must not execute again. */
+    static final Retirement STALLED = new Retirement(Cause.FAILED, "the object was closed during a stalled call");
+
     enum Cause {
         /** The object's registration was closed, and the member has nothing more to do. */
         WITHDRAWN,

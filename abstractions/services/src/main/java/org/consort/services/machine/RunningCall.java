@@ -67,9 +67,14 @@ final class RunningCall {
         return seconds.get() >= Services.DEFAULT_TIMEOUT.toSeconds();
     }
 
+    /** Whether the call has run for so long that operators are told about it. */
+    boolean isStalled() {
+        return seconds.get() >= STALLED_SECONDS;
+    }
+
     /** Returns a message for operators if the call is stalled, otherwise an empty string. */
     String why() {
-        return seconds.get() < STALLED_SECONDS
+        return !isStalled()
                 ? ""
                 : "the call of " + method.signature() + " (" + String.join(" -> ", chain) + ") has been running for "
                         + seconds.get()

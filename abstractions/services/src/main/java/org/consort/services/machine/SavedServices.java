@@ -38,8 +38,10 @@ record SavedServices(long index, List<ReplicatedService> services, Map<MemberId,
                 for (int left = members.count(Limits.REPLICAS, 1); left > 0; left--) {
                     leaving.put(members.getId(), members.getFlag());
                 }
+                int level = members.hasRemaining() ? members.getByte() : 0;
+                members.check(level <= Levels.LATEST, "it has the unknown version level " + level);
                 for (int left = in.count(Limits.SERVICES); left > 0; left--) {
-                    services.add(service(in, maker));
+                    services.add(service(in, level, maker));
                 }
             } catch (IllegalArgumentException e) {
                 throw new MalformedException(String.valueOf(e.getMessage()));
@@ -48,13 +50,18 @@ record SavedServices(long index, List<ReplicatedService> services, Map<MemberId,
         });
     }
 
-    private static ReplicatedService service(ByteStreamReader in, Maker maker) throws IOException {
+    private static ReplicatedService service(ByteStreamReader in, int level, Maker maker) throws IOException {
         ServiceState state = new ServiceState(0);
         state.restore(in);
         ByteReader rest = in.getSection(Limits.REPLICATION_BYTES);
         ReplicatedService service = maker.make(ServiceDescriptor.read(rest), rest.getLong(), state);
         service.restore(rest);
         rest.atEnd();
+        if (level > 0) {
+            ByteReader levelOne = in.getSection(Limits.REPLICATION_BYTES);
+            service.restoreLevelOne(levelOne);
+            levelOne.atEnd();
+        }
         for (int left = in.count(CallIds.LIMIT); left > 0; left--) {
             long index = in.fields(Long.BYTES).getLong();
             service.learn(index, ByteBuffer.wrap(in.getBytes(Limits.RESULT_BYTES)), false);

@@ -1,7 +1,6 @@
 package org.consort.services.machine;
 
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +23,7 @@ final class ServiceConditions {
     private enum Topic {
         REPLICA,
         STANDBY,
-        FIELDS,
+        ROLLOUT,
         REPLAY,
         STALL,
         SAVE,
@@ -77,26 +76,36 @@ final class ServiceConditions {
                         () -> clear(Topic.STANDBY));
     }
 
-    /**
-     * Raises a condition if the object's initial field values differ from those of another object of the same release.
-     *
-     * @param names the differing fields, or an empty list to clear the condition
-     */
-    void showDifferingFields(List<String> names) {
-        if (names.isEmpty()) {
-            clear(Topic.FIELDS);
-        } else {
-            raise(
-                    Topic.FIELDS,
-                    Kind.MODEL_DEGRADED,
-                    "this node's object was registered with other values in the fields "
-                            + Limits.shorten(names.toString())
-                            + " than an object of the same release that executes, or has executed, the same calls. If"
-                            + " these fields change the effect of a call, acknowledged results may no longer be true:"
-                            + " check the state, and include the values in the release name. If they don't, make them"
-                            + " transient",
-                    Optional.empty());
+    /** Raises a condition while a rollout depends on the last replica of the serving release. */
+    void showRollout(Optional<ReplicatedService> service) {
+        service.filter(found -> found.releases().dependsOnLastReplica())
+                .ifPresentOrElse(
+                        found -> raise(
+                                Topic.ROLLOUT,
+                                Kind.MODEL_DEGRADED,
+                                "no failure can be tolerated, because only "
+                                        + found.serving().get(0).name()
+                                        + " has a serving replica, and the other release can't take over after a crash."
+                                        + " Finish the rollout, or roll it back",
+                                Optional.empty()),
+                        () -> clear(Topic.ROLLOUT));
+    }
+
+    /** Explains a {@link FieldMismatchException} or a {@link ResultMismatchException}. */
+    static String whyDiffers(String service, Throwable mismatch, boolean isReplay) {
+        if (mismatch instanceof FieldMismatchException) {
+            return mismatch.getMessage() + " than the object of the same release that "
+                    + (isReplay ? "has executed the last calls" : "serves")
+                    + ". If these fields change the effect of a call, include their values in the name of the release."
+                    + " If they don't, make them transient"
+                    + (isReplay ? ". To replay the calls nevertheless, " + howToAccept(service) : "");
         }
+        return isReplay
+                ? "the replay of the calls since the last checkpoint differs: " + mismatch.getMessage()
+                        + ". Start the release that executed these calls, and then update it. To discard their results"
+                        + " instead, " + howToAccept(service)
+                : "the replica was ejected, because " + mismatch.getMessage()
+                        + ". Check that the object is deterministic, and that all replicas apply the same rules";
     }
 
     static String howToAccept(String service) {

@@ -3,6 +3,7 @@ package org.consort.services.machine;
 import java.util.List;
 import java.util.Optional;
 import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -18,6 +19,11 @@ record ServiceDescriptor(
     /** Whether an object that loads an old checkpoint has to execute calls again. */
     boolean replaysCalls() {
         return stateful && isActive();
+    }
+
+    /** See {@link ServiceSpec#ENDPOINT_PREFIX}. */
+    boolean isEndpoint() {
+        return !stateful && name.startsWith(ServiceSpec.ENDPOINT_PREFIX);
     }
 
     /** Returns the reason why an object with the other descriptor cannot replicate this service, or empty if it can. */

@@ -31,7 +31,6 @@ import org.consort.spi.CallbackFuture;
 import org.consort.spi.ThreadRole;
 import org.consort.spi.model.Model;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
 import org.consort.spi.service.Invocation;
 import org.consort.spi.service.JsonCall;
@@ -123,6 +122,11 @@ final class ServicesApi implements Services, ServiceInvoker {
     @Override
     public CompletableFuture<ServiceInfo> acceptReplay(String name) {
         return request(name, CallRouter::acceptReplay).thenCompose(accepted -> ready(name));
+    }
+
+    @Override
+    public CompletableFuture<ServiceInfo> promote(String name) {
+        return request(name, CallRouter::promote).thenCompose(ordered -> ready(name));
     }
 
     private CompletableFuture<ByteBuffer> request(String service, BiConsumer<CallRouter, PendingCall> send) {
@@ -227,7 +231,7 @@ final class ServicesApi implements Services, ServiceInvoker {
         Optional<ServicesStateMachine> at = registry.serving();
         if (at.isEmpty()) {
             return CallbackFuture.failed(notYet());
-        } else if (request.length > ServiceCall.MAX_REQUEST_BYTES) {
+        } else if (request.length > Limits.REQUEST_BYTES) {
             return CallbackFuture.failed(
                     new NotExecutedException(Outcome.Reason.TOO_LARGE, "the arguments have more than 1 MiB"));
         }
@@ -303,9 +307,9 @@ final class ServicesApi implements Services, ServiceInvoker {
         Supplier<CompletableFuture<ByteBuffer>> call = () -> {
             registry.counters().calls.increment();
             if (isEarly) {
-                return submitWhenJoined(invocation.service(), encoding.get().name(), request);
+                return submitWhenJoined(invocation, encoding.get().name(), request);
             }
-            PendingCall caller = newCaller(at.orElseThrow(), invocation.service(), blocks);
+            PendingCall caller = newCaller(at.orElseThrow(), invocation, blocks);
             at.orElseThrow().router().submit(caller, encoding.get().name(), request);
             return caller.result();
         };
@@ -313,11 +317,12 @@ final class ServicesApi implements Services, ServiceInvoker {
         return blocks || outer.isPresent() ? call.get() : admit(invocation.service(), request, isEarly, call);
     }
 
-    private PendingCall newCaller(ServicesStateMachine at, String service, boolean blocks) {
+    private PendingCall newCaller(ServicesStateMachine at, Invocation invocation, boolean blocks) {
+        String service = invocation.service();
         // The future of a blocking call is not completed on the callback thread, so a callback may safely wait for it.
         CompletableFuture<ByteBuffer> answer =
                 blocks ? new CallbackFuture<>(() -> {}) : at.context().future();
-        PendingCall caller = new PendingCall(service, "", answer, blocks);
+        PendingCall caller = new PendingCall(service, invocation.id(), answer, blocks);
         if (!blocks) {
             registry.currentCall().or(() -> suspectedCaller(service)).ifPresent(call -> call.mayWaitFor(caller));
         }
@@ -334,11 +339,12 @@ final class ServicesApi implements Services, ServiceInvoker {
         return known;
     }
 
-    private CompletableFuture<ByteBuffer> submitWhenJoined(String service, String encoding, byte[] request) {
+    private CompletableFuture<ByteBuffer> submitWhenJoined(Invocation invocation, String encoding, byte[] request) {
         if (earlyCalls.size() >= Limits.UNCONFIRMED_CALLS) {
             return failed(Outcome.Reason.BUSY, "too many calls are waiting for this node to join; try again later");
         }
-        PendingCall caller = new PendingCall(service, "", joined().newIncompleteFuture(), false);
+        PendingCall caller =
+                new PendingCall(invocation.service(), invocation.id(), joined().newIncompleteFuture(), false);
         earlyCalls.post(
                 () -> registry.serving()
                         .ifPresentOrElse(

@@ -1,5 +1,6 @@
 package org.consort.services.machine;
 
+import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.consort.Group;
 import org.consort.internal.osgi.Provider;
 import org.consort.service.Services;
+import org.consort.spi.ByteReader;
 import org.consort.spi.Settings;
+import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.replication.ReplicationAlgorithm;
@@ -30,7 +33,6 @@ public final class ServicesFactory implements ModelFactory {
     private final Map<String, ReplicationAlgorithm> algorithms = new ConcurrentHashMap<>();
     private final List<ReplicationAlgorithm> offered = new CopyOnWriteArrayList<>();
     private final Map<Thread, String> active = new ConcurrentHashMap<>();
-    private final InitialFields.Cache initialFields = new InitialFields.Cache();
 
     /** Called by the service runtime or the service loader. Finds the algorithms on the class path. */
     public ServicesFactory() {
@@ -90,8 +92,18 @@ public final class ServicesFactory implements ModelFactory {
     }
 
     @Override
+    public WireVersion wire() {
+        return new WireVersion(1, Levels.LATEST);
+    }
+
+    @Override
+    public int requiredLevel(ByteBuffer payload) {
+        return EntryCodec.requiredLevel(ByteReader.of(payload).getByte());
+    }
+
+    @Override
     public Model create(Settings settings, Group group) {
         settings.allow(List.of());
-        return new ServicesModel(group, algorithms, active, initialFields);
+        return new ServicesModel(group, algorithms, active);
     }
 }

@@ -17,12 +17,8 @@ final class ServicesModel implements Model {
     private final LocalRegistry registry;
     private final ServicesApi api;
 
-    ServicesModel(
-            Group group,
-            Map<String, ReplicationAlgorithm> algorithms,
-            Map<Thread, String> active,
-            InitialFields.Cache initialFields) {
-        this.registry = new LocalRegistry(algorithms, active, initialFields);
+    ServicesModel(Group group, Map<String, ReplicationAlgorithm> algorithms, Map<Thread, String> active) {
+        this.registry = new LocalRegistry(algorithms, active);
         this.api = new ServicesApi(group, registry);
     }
 

@@ -46,9 +46,11 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long TICK = 1;
     private static final long WATCH = 2;
     private static final long REPEAT = 3;
+    private static final long RETRY = 4;
 
     private final LocalRegistry registry;
     private final Map<String, ReplicatedService> services = new ConcurrentSkipListMap<>();
@@ -59,6 +61,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private final Set<LocalReplica> ticking = new LinkedHashSet<>();
     private final Set<RegisteredObject> busy = new LinkedHashSet<>();
     private final Set<ReplicatedService> backlogged = new LinkedHashSet<>();
+    private final Set<CallRetries> retrying = new LinkedHashSet<>();
 
     /**
      * The timeout tasks of callers that wait for results. All timeouts have the same length, so the oldest task is due
@@ -72,6 +75,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private OptionalLong updateIndex = OptionalLong.empty();
     private final AtomicBoolean notificationScheduled = new AtomicBoolean();
     private volatile boolean joined;
+    private volatile int level;
     private boolean isTickScheduled;
 
     ServicesStateMachine(StateMachineContext context, LocalRegistry registry) {
@@ -96,6 +100,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     /** Returns the router for this node's calls. May be called on any thread. */
     CallRouter router() {
         return router;
+    }
+
+    /** Returns the group's version level of this model; see {@link Levels}. May be called on any thread. */
+    int level() {
+        return level;
+    }
+
+    @Override
+    public void levelChanged(int raised) {
+        level = raised;
+        services.values().forEach(service -> service.releases().levelChanged());
     }
 
     View view() {
@@ -155,8 +170,13 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         index = entry.index();
         int kind = in.getByte();
         switch (kind) {
-            case EntryCodec.CALL -> call(entry, "", in);
-            case EntryCodec.CALL_ONCE -> call(entry, in.getText(Limits.NAME_BYTES), in);
+            case EntryCodec.CALL, EntryCodec.CALL_ONCE, EntryCodec.STAMPED_CALL ->
+                call(entry, CallEntry.read(kind, in));
+            case EntryCodec.ANSWER ->
+                service(in.getText(Limits.NAME_BYTES))
+                        .ifPresent(
+                                service -> service.readers().answered(in.getLong(), in.getRest(Limits.RESULT_BYTES)));
+            case EntryCodec.PROMOTE -> promote(entry, in.getText(Limits.NAME_BYTES), in.getLong());
             case EntryCodec.RESULT ->
                 service(in.getText(Limits.NAME_BYTES))
                         .ifPresent(service -> service.published(in.getLong(), in.getRest(Limits.RESULT_BYTES)));
@@ -277,25 +297,22 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
      */
     private void removeIfEnded(ReplicatedService service) {
         if (service.canBeCreated()
-                && (service.descriptor().stateful() || service.name().startsWith(ServiceSpec.ENDPOINT_PREFIX))) {
+                && (service.descriptor().stateful() || service.descriptor().isEndpoint())) {
             remove(service, "the service was withdrawn");
             changed(service.name());
         }
     }
 
-    private void call(Entry entry, String id, ByteReader in) {
-        long token = in.getLong();
-        String name = in.getText(Limits.NAME_BYTES);
-        String encoding = in.getText(Limits.NAME_BYTES);
-        ServiceCall call =
-                new ServiceCall(index, entry.sender(), ByteBuffer.wrap(in.getRest(ServiceCall.MAX_REQUEST_BYTES)));
+    private void call(Entry entry, CallEntry called) {
+        long token = called.token();
+        String id = called.id();
         Optional<PendingCall> caller = router.caller(entry, token);
-        ReplicatedService service = services.get(name);
+        ReplicatedService service = services.get(called.service());
         if (service == null) {
-            router.refuse(caller, token, noSuchService(name));
+            router.refuse(caller, token, noSuchService(called.service()));
             return;
         }
-        int checksum = id.isEmpty() ? 0 : CallIds.checksum(call.request());
+        int checksum = id.isEmpty() ? 0 : CallIds.checksum(called.request().duplicate());
         Optional<CallIds.Call> first =
                 id.isEmpty() ? Optional.empty() : service.ids().byId(id);
         if (first.isPresent() && first.get().checksum != checksum) {
@@ -306,19 +323,47 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
                             Outcome.Reason.REFUSED,
                             "the ID '" + id
                                     + "' belongs to a call with another method or other arguments: repeat a call exactly as it was, and use a new ID only for a new call"));
+            return;
         } else if (first.isPresent()) {
             caller.ifPresent(waiting -> service.repeat(first.get(), waiting));
-        } else {
-            service.call(call, encoding).ifPresentOrElse(why -> router.refuse(caller, token, why), () -> {
-                if (!id.isEmpty()) {
-                    service.ids().add(id, index, checksum);
-                }
-                caller.ifPresent(waiting -> service.await(index, waiting));
-            });
-            if (service.checkBacklog()) {
-                backlogged.add(service);
-            }
+            return;
         }
+        boolean isStamped = called.millis().isPresent();
+        ServiceCall call = new ServiceCall(
+                index,
+                entry.sender(),
+                isStamped
+                        ? service.stamp(called.millis().getAsLong(), called.request())
+                        : ByteBuffer.wrap(ServiceOperation.copy(called.request())));
+        if (isStamped
+                && called.encoding().equals(service.descriptor().encoding())
+                && service.readers().ordered(call, caller)) {
+            return;
+        }
+        service.call(call, called.encoding(), called.round())
+                .ifPresentOrElse(why -> router.refuse(caller, token, why), () -> {
+                    if (!id.isEmpty()) {
+                        service.ids().add(id, index, checksum);
+                    }
+                    caller.ifPresent(waiting -> service.await(index, waiting));
+                });
+        if (service.checkBacklog()) {
+            backlogged.add(service);
+        }
+    }
+
+    private void promote(Entry entry, String name, long token) {
+        Optional<PendingCall> caller = router.caller(entry, token);
+        ReplicatedService service = services.get(name);
+        Optional<EntryCodec.Refusal> refusal = service == null
+                ? Optional.of(noSuchService(name))
+                : service.releases()
+                        .promote(entry.sender())
+                        .map(why -> new EntryCodec.Refusal(Outcome.Reason.REFUSED, "service '" + name + "': " + why));
+        service(name).ifPresent(ReplicatedService::settle);
+        refusal.ifPresentOrElse(
+                why -> router.refuse(caller, token, why),
+                () -> caller.ifPresent(waiting -> router.answer(waiting, new byte[0])));
     }
 
     private void checkpoint(Entry entry, String name, long token) {
@@ -392,8 +437,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         index = Math.max(index, next.index());
         view = Optional.of(next);
         present = next.members().stream().map(Member::id).toList();
+        Set<MemberId> leaving = departures.save().keySet();
         departures.viewChanged();
-        services.values().forEach(ReplicatedService::viewChanged);
+        services.values().forEach(service -> service.viewChanged(leaving));
         services.values().forEach(this::removeIfEnded);
         departures.check();
         checkBacklogs();
@@ -415,6 +461,10 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         enter();
         if (token == REPEAT) {
             Optional.ofNullable(repeatTimeouts.poll()).ifPresent(Runnable::run);
+        } else if (token == RETRY) {
+            List<CallRetries> due = List.copyOf(retrying);
+            retrying.clear();
+            due.forEach(CallRetries::retry);
         } else if (token == WATCH) {
             checkRunningCalls();
         } else {
@@ -425,6 +475,13 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             if (departures.tick()) {
                 scheduleTick();
             }
+        }
+    }
+
+    /** Calls {@link CallRetries#retry} soon. */
+    void retryLater(CallRetries calls) {
+        if (retrying.add(calls) && retrying.size() == 1) {
+            context().callAfter(RETRY_NANOS, RETRY);
         }
     }
 
@@ -561,7 +618,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     protected Snapshot capture() {
-        return StateSnapshot.of(index, services.values(), departures.save());
+        return StateSnapshot.of(level, index, services.values(), departures.save());
     }
 
     @Override
@@ -586,6 +643,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
             index = saved.index();
             departures.restore(saved.leaving());
             saved.services().forEach(service -> services.put(service.name(), service));
+            levelChanged(level);
         });
         memory.charge(0);
         registry.serve(this);

@@ -42,7 +42,13 @@ record StandbyStatus(State state, String message) {
     static StandbyStatus of(ReplicatedService service, Replica replica, int ticks, int interruptedTicks) {
         Releases releases = service.releases();
         String own = "release '" + replica.release() + "'";
-        if (releases.isBlocked()) {
+        if (releases.isBlocked() && !service.hasUnsavedResults()) {
+            return new StandbyStatus(
+                    State.UNEXPECTED,
+                    "no replica serves. Start release '" + releases.current() + "' on any node. To continue with " + own
+                            + " instead, call Services.promote or run 'consort:service promote " + service.name()
+                            + " --force' on this node");
+        } else if (releases.isBlocked()) {
             return new StandbyStatus(
                     State.BLOCKED,
                     "release '" + releases.original() + "' has stopped without a checkpoint, and the replay of its last"

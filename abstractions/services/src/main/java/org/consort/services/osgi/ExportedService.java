@@ -8,10 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.consort.Registration;
-import org.consort.service.ServiceBuilder;
+import org.consort.internal.Daemons;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +49,9 @@ record ExportedService(
     static final String NAME = "consort.service";
     static final String STATELESS = "consort.service.stateless";
     static final String RELEASE = "consort.service.release";
+
+    private static final int ENDPOINT_THREADS = 64;
+    private static final int IDLE_SECONDS = 2;
 
     /** The service properties that the OSGi framework itself sets on every service. */
     private static final Set<String> OF_FRAMEWORK =
@@ -140,19 +148,42 @@ record ExportedService(
         return name;
     }
 
-    /** Registers the object with the group's services, or updates its properties if it is already registered. */
-    Registration register(Services services, Map<String, Object> properties) {
-        return register(services, type, properties);
+    /**
+     * Registers the object with the group's services, or updates its properties if it is already registered.
+     *
+     * @param objects supplies fresh objects, if the OSGi service has the prototype scope
+     */
+    Registration register(Services services, Map<String, Object> properties, Optional<Prototypes> objects) {
+        return services.register(spec(type, properties, objects));
     }
 
-    private <T> Registration register(Services services, Class<T> as, Map<String, Object> properties) {
-        ServiceBuilder<T> builder =
-                services.replicate(as, name, as.cast(object)).properties(properties);
-        if (stateless) {
-            builder = builder.stateless();
-        }
-        release.ifPresent(builder::release);
-        return builder.using(algorithm);
+    private <T> ServiceSpec<T> spec(Class<T> as, Map<String, Object> properties, Optional<Prototypes> objects) {
+        return new ServiceSpec<>(
+                as,
+                name,
+                as.cast(object),
+                objects.<Supplier<? extends T>>map(prototypes -> () -> as.cast(prototypes.next())),
+                algorithm,
+                stateless,
+                Optional.empty(),
+                properties,
+                release,
+                stateless && name.startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                        ? Optional.of(endpointThreads())
+                        : Optional.empty());
+    }
+
+    /** Each endpoint has its own threads, so that a slow one delays no other. They end when they are idle. */
+    private Executor endpointThreads() {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                ENDPOINT_THREADS,
+                ENDPOINT_THREADS,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                task -> Daemons.create(task, "consort-endpoint-" + type.getSimpleName()));
+        threads.allowCoreThreadTimeOut(true);
+        return threads;
     }
 
     private static Class<?> type(Object object, Function<String, @Nullable Object> properties) {

@@ -54,6 +54,7 @@ final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
     private final ServiceTracker<Services, Services> groupTracker;
     private final Map<ServiceReference<?>, Problem> failures = new ConcurrentHashMap<>();
     private final Map<ServiceReference<?>, List<ExportedService>> exports = new ConcurrentHashMap<>();
+    private final Map<ServiceReference<?>, Prototypes> prototypes = new ConcurrentHashMap<>();
     private final Map<String, Services> groups = new ConcurrentHashMap<>();
     private final Map<ExportedObject, Registration> registered = new ConcurrentHashMap<>();
     private final Map<String, ImportedServices> imports = new ConcurrentHashMap<>();
@@ -143,7 +144,9 @@ final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
         }
         registered.compute(object, (o, last) -> {
             Registration next = exported.register(
-                    services, ExportedService.properties(reference, bundles.getProperty(Constants.FRAMEWORK_UUID)));
+                    services,
+                    ExportedService.properties(reference, bundles.getProperty(Constants.FRAMEWORK_UUID)),
+                    Optional.ofNullable(prototypes.get(reference)));
             if (last != null) {
                 last.close();
             }
@@ -168,6 +171,10 @@ final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
     public Object addingService(ServiceReference<Object> reference) {
         Object object = bundles.getService(reference);
         if (object != null) {
+            if (Constants.SCOPE_PROTOTYPE.equals(reference.getProperty(Constants.SERVICE_SCOPE))) {
+                Optional.ofNullable(bundles.getServiceObjects(reference))
+                        .ifPresent(objects -> prototypes.put(reference, new Prototypes(objects)));
+            }
             modifiedService(reference, object);
         }
         return object;
@@ -238,6 +245,7 @@ final class Whiteboard implements ServiceTrackerCustomizer<Object, Object> {
     public void removedService(ServiceReference<Object> reference, Object object) {
         withdraw(reference);
         failures.remove(reference);
+        Optional.ofNullable(prototypes.remove(reference)).ifPresent(Prototypes::release);
         bundles.ungetService(reference);
     }
 

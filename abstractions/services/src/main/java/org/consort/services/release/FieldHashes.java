@@ -1,5 +1,6 @@
 package org.consort.services.release;
 
+import java.io.Serializable;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -7,34 +8,41 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.time.Period;
 import java.time.ZoneId;
+import java.util.AbstractCollection;
+import java.util.AbstractMap;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Currency;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Hashes the values that a new object holds, field by field. Unlike the {@link ReleaseFingerprint}, the hashes include
  * strings, collections and fields that are not final. Such a value may affect the object's behaviour, but it may also
- * be just the name of a node or an initial state, so a difference only causes a warning. Must not be called on the
- * group's thread.
+ * be just the name of a node or an initial state, so it is not part of the release. Must not be called on the group's
+ * thread.
  */
 public final class FieldHashes {
 
     /** The maximum number of hashes. Any further fields share the last hash. */
     public static final int MAX_FIELDS = 64;
 
-    /** The maximum length of a field's name. Longer names are truncated. */
+    /** The maximum length of a field's path. A field with a longer one shares the last hash. */
     private static final int MAX_NAME_CHARS = 100;
 
     private static final int MAX_DEPTH = 64;
@@ -53,20 +61,68 @@ public final class FieldHashes {
         known.put(root, OPAQUE);
     }
 
+    /** An object of the application, and the path of fields that leads to it. */
+    private record Owner(String path, Object object) {}
+
     /**
-     * Returns a hash for each field that is neither static nor transient. Equal values have equal hashes in all JVMs.
+     * Returns a hash for each field that is neither static nor transient, by a path such as {@code this.limits.most}.
+     * The fields of the application's nested objects have hashes of their own. Equal values have equal hashes in all
+     * JVMs.
+     *
+     * @param isWanted selects the paths, because hashing a large state takes long
      */
-    public static Map<String, Long> of(Object object) {
+    public static Map<String, Long> of(Object object, Predicate<String> isWanted) {
         FieldHashes hasher = new FieldHashes(object);
+        Set<String> names = new HashSet<>();
         TreeMap<String, Long> hashes = new TreeMap<>();
-        for (Field field : hasher.fields(object.getClass())) {
-            String name = field.getName().substring(0, Math.min(field.getName().length(), MAX_NAME_CHARS));
-            hashes.merge(
-                    hashes.size() < MAX_FIELDS - 1 ? name : "(others)",
-                    hasher.hashField(field, object, 0),
-                    FieldHashes::combine);
+        Deque<Owner> owners = new ArrayDeque<>(List.of(new Owner("this", object)));
+        while (!owners.isEmpty()) {
+            Owner owner = owners.remove();
+            for (Field field : hasher.fields(owner.object().getClass())) {
+                String path = owner.path() + "." + field.getName();
+                boolean hasRoom = names.size() < MAX_FIELDS - 1 && path.length() <= MAX_NAME_CHARS;
+                String name = hasRoom ? path : "(further fields)";
+                names.add(name);
+                Optional<Object> nested = hasRoom ? hasher.nested(field, owner.object()) : Optional.empty();
+                nested.ifPresent(inner -> owners.add(new Owner(path, inner)));
+                if (isWanted.test(name)) {
+                    long hash = nested.map(FieldHashes::hashClass)
+                            .orElseGet(() -> hasher.hashField(field, owner.object(), 0));
+                    hashes.merge(name, hash, FieldHashes::combine);
+                }
+            }
         }
         return hashes;
+    }
+
+    /** Returns the value of a field if it is one of the application's objects, and has not been seen yet. */
+    private Optional<Object> nested(Field field, Object owner) {
+        try {
+            field.setAccessible(true);
+            return Optional.ofNullable(field.get(owner))
+                    .filter(value -> isOwn(value) && !(value instanceof Enum))
+                    .filter(value -> known.putIfAbsent(value, OPAQUE) == null);
+        } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Excludes proxies. The proxy class of a non-public interface is in the application's package, but its numbered
+     * name differs between JVMs.
+     */
+    private boolean isOwn(Object value) {
+        return application.contains(value.getClass()) && !(value instanceof Proxy) && !inheritsElements(value);
+    }
+
+    /** Returns true for a subclass of a collection such as {@code HashSet}, whose own fields lack the elements. */
+    private boolean inheritsElements(Object value) {
+        Class<?> base = value.getClass();
+        while (application.contains(base)) {
+            base = base.getSuperclass();
+        }
+        return (Collection.class.isAssignableFrom(base) || Map.class.isAssignableFrom(base))
+                && !Modifier.isAbstract(base.getModifiers());
     }
 
     private List<Field> fields(Class<?> actual) {
@@ -103,21 +159,18 @@ public final class FieldHashes {
         if (earlier != null) {
             return earlier;
         }
-        // Exclude proxies. The proxy class of a non-public interface is in the application's package, but its numbered
-        // name differs between JVMs.
-        boolean isOwn = application.contains(value.getClass()) && !(value instanceof Proxy);
-        long hash = isOwn ? hashOwnObject(value, depth) : hashContainer(value, depth);
+        long hash = isOwn(value) ? hashOwnObject(value, depth) : hashContainer(value, depth);
         known.put(value, hash);
         return hash;
     }
 
-    /**
-     * Hashes an application object by its class name and fields. The class name of a lambda is left out, because it
-     * differs between JVMs.
-     */
+    /** The class name of a lambda is left out, because it differs between JVMs. */
+    private static long hashClass(Object object) {
+        return object.getClass().isHidden() ? 0 : hashText(object.getClass().getName());
+    }
+
     private long hashOwnObject(Object object, int depth) {
-        long hash =
-                object.getClass().isHidden() ? 0 : hashText(object.getClass().getName());
+        long hash = hashClass(object);
         for (Field field : fields(object.getClass())) {
             hash = combine(hash, hashField(field, object, depth));
         }
@@ -143,10 +196,7 @@ public final class FieldHashes {
         return hash;
     }
 
-    /**
-     * Returns the elements of a container. Collections from outside the JDK are treated as empty, because they may be
-     * remote or lazily loaded.
-     */
+    /** Returns the elements of a container. */
     private static Iterable<?> elements(Object value) throws ReflectiveOperationException {
         if (value instanceof Object[] array) {
             return Arrays.asList(array);
@@ -157,7 +207,7 @@ public final class FieldHashes {
                 elements.add(element.invoke(value));
             }
             return elements;
-        } else if (!isOfJdk(value)) {
+        } else if (!isOfJdk(value) && !isLocalCollection(value)) {
             return List.of();
         } else if (value instanceof Collection<?> collection) {
             return collection;
@@ -171,6 +221,16 @@ public final class FieldHashes {
         return value instanceof AtomicReference<?> reference
                 ? Optional.ofNullable(reference.get()).stream().toList()
                 : List.of();
+    }
+
+    /** Returns false for the clients of remote collections, whose elements change and may be slow to read. */
+    private static boolean isLocalCollection(Object value) {
+        boolean isPlain = value instanceof AbstractCollection
+                || value instanceof AbstractMap
+                || value instanceof Serializable && (value instanceof Collection || value instanceof Map);
+        return isPlain
+                && !(value instanceof Proxy)
+                && !value.getClass().getName().startsWith("org.consort.objects.");
     }
 
     /**

@@ -161,6 +161,14 @@ final class ActiveReplication implements Replication {
     }
 
     @Override
+    public List<Long> replicaLost(List<MemberId> remaining) {
+        if (remaining.isEmpty()) {
+            awaited.values().removeIf(call -> call.responder().isEmpty());
+        }
+        return List.of();
+    }
+
+    @Override
     public void changed(List<MemberId> now, List<MemberId> present, long index) {
         if (replicas.contains(context.self()) && !now.contains(context.self())) {
             owed.clear();

@@ -3,6 +3,7 @@ package org.consort.services.replication;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.consort.MemberId;
@@ -114,6 +115,21 @@ final class HotStandbyReplication implements Replication {
             }
         }
         attempt();
+    }
+
+    /**
+     * Gives up the calls that the lost primary had taken over from another one, and all calls if no replica is left.
+     */
+    @Override
+    public List<Long> replicaLost(List<MemberId> remaining) {
+        if (primary.filter(remaining::contains).isPresent()) {
+            return List.of();
+        }
+        Map<Long, ServiceCall> suspects = remaining.isEmpty() ? open : open.headMap(term);
+        List<Long> calls = List.copyOf(suspects.keySet());
+        suspects.values().forEach(call -> openBytes -= call.request().remaining());
+        suspects.clear();
+        return calls;
     }
 
     @Override

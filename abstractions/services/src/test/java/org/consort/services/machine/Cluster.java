@@ -34,7 +34,6 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     private final Map<String, Model> running = new HashMap<>();
 
     private final Map<MemberId, ConcurrentMap<String, Object>> shared = new HashMap<>();
-    private final InitialFields.Cache initialFields = new InitialFields.Cache();
 
     /** The memory budget for service state at each member. */
     long stateLimitBytes = MemoryBudget.NOMINAL.stateLimitBytes();
@@ -52,9 +51,21 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         }
     };
 
+    private int level;
+
     Cluster(int members) {
+        this(members, Levels.LATEST);
+    }
+
+    Cluster(int members, int level) {
         super(members);
+        this.level = level;
         start();
+    }
+
+    void raiseLevel() {
+        level = Levels.LATEST;
+        nodes.forEach(node -> node.machine.levelChanged(level));
     }
 
     /**
@@ -92,6 +103,18 @@ final class Cluster extends ModelCluster<Cluster.Node> {
         }
     }
 
+    /** Replaces a node's process by a new one with the same name, which gets the state that the node had. */
+    void crashAndRestart(int node) {
+        Node old = nodes.get(node);
+        MemberId id = new MemberId(old.member.name(), old.member.id().incarnation() + 1);
+        Node next = prepare(node, id);
+        old.stop();
+        old.settle();
+        nodes.set(node, next);
+        changeView();
+        settle();
+    }
+
     /** Stops a node gracefully. */
     void leave(int node) {
         settled(nodes.get(node).machine.prepareToLeave());
@@ -113,7 +136,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     }
 
     private Model newModel(Group group, Member member) {
-        Model model = new ServicesModel(group, algorithms(), ACTIVE, initialFields);
+        Model model = new ServicesModel(group, algorithms(), ACTIVE);
         model.attach(shared.computeIfAbsent(member.id(), id -> new ConcurrentHashMap<>()));
         return model;
     }
@@ -134,6 +157,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
                     group ->
                             Optional.ofNullable(running.remove(member.name())).orElseGet(() -> newModel(group, member)),
                     ServicesStateMachine.class);
+            machine.levelChanged(level);
         }
 
         /** Runs the queued tasks of the group's thread and of the workers, but not the callbacks. */

@@ -1,5 +1,7 @@
 package org.consort.services.machine;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import java.util.Optional;
 import org.consort.Group.Condition.Kind;
 import org.consort.Registration;
@@ -18,34 +20,65 @@ class DifferingFieldsTest extends InventoryFixture {
         return object;
     }
 
-    private void assertWarns(int at) {
-        assertCondition(at, Kind.MODEL_DEGRADED, "other values in the fields [leastPerOrder]");
+    private void assertFails(int at) {
+        assertCondition(at, Kind.MODEL_FAILED, "other values in the fields [this.leastPerOrder]");
     }
 
     @Test
-    void replica_with_differing_fields_warns_before_any_call_and_even_after_the_other_replica_stops() {
+    void replica_with_differing_fields_serves_only_after_the_other_replica_has_stopped() {
         Registration old = start(0, new Warehouse(100));
-        Registration changed = start(1, reconfigured());
-        assertWarns(1);
+        Warehouse changed = reconfigured();
+        start(1, changed);
+        reserve(1, 10);
+        assertFails(1);
+        assertReserved(10);
 
         old.close();
-        cluster.settle();
-        assertWarns(1);
+        cluster.tick(4);
 
-        changed.close();
-        cluster.settle();
+        assertReserved(10);
+        assertEquals(0, changed.executed);
         assertHealthy();
     }
 
     @Test
-    void replica_with_differing_fields_warns_if_it_replays_calls_after_a_crash() {
+    void only_one_of_two_differing_replicas_serves_if_they_start_together() {
+        start(0, new Warehouse(100)).close();
+        cluster.settle();
+
+        cluster.at(0).replicate(Inventory.class, NAME, new Warehouse(100)).active();
+        start(1, reconfigured());
+
+        assertFails(1);
+    }
+
+    @Test
+    void replica_with_differing_fields_replays_calls_only_if_an_operator_accepts_that() {
         startAll();
         cluster.settled(proxy(0).reserveSilently(10));
         cluster.restart();
+        Warehouse changed = reconfigured();
 
-        start(0, reconfigured());
+        start(0, changed);
+        cluster.tick(10);
+        assertFails(0);
+        assertEquals(0, changed.executed);
 
-        assertWarns(0);
+        cluster.settled(cluster.at(0).acceptReplay(NAME));
+        assertReserved(0);
+        assertHealthy();
+    }
+
+    @Test
+    void replica_with_another_initial_state_serves() {
+        start(0, new Warehouse(100));
+        Warehouse other = new Warehouse(100);
+        other.reserved = 7;
+
+        start(1, other);
+
+        assertReserved(0);
+        assertHealthy();
     }
 
     @Test

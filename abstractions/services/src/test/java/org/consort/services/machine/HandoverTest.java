@@ -16,6 +16,7 @@ import org.consort.Registration;
 import org.consort.service.ServiceInfo;
 import org.consort.services.machine.Inventory.Warehouse;
 import org.consort.services.replication.ActiveAlgorithm;
+import org.consort.spi.ThreadRole;
 import org.consort.spi.replication.Replication;
 import org.consort.spi.replication.ReplicationAlgorithm;
 import org.consort.spi.replication.ReplicationContext;
@@ -128,7 +129,7 @@ class HandoverTest extends InventoryFixture {
         cluster.tick(3);
 
         assertReserved(10);
-        assertHealthy();
+        assertCondition(0, Kind.MODEL_DEGRADED, "no failure can be tolerated");
     }
 
     @Test
@@ -150,36 +151,43 @@ class HandoverTest extends InventoryFixture {
     }
 
     @Test
-    void a_call_during_a_handover_is_either_answered_or_not_executed() {
+    void asynchronous_calls_wait_through_a_handover() {
         start(0, new Warehouse(100));
         CompletableFuture<ServiceInfo> ready = register(1, stricter);
         List<CompletableFuture<Boolean>> calls = new ArrayList<>();
         for (int i = 0; i < 1000 && !ready.isDone(); i++) {
-            calls.add(proxy(i % 3).reserve(1));
+            Inventory proxy = proxy(i % 3);
+            // Another thread would get BUSY during the pause, and the host would make it wait.
+            ThreadRole.CALLBACK.run(() -> calls.add(proxy.reserve(1)));
             step();
             step();
         }
         cluster.settled(ready);
 
-        List<CompletableFuture<Boolean>> refused = calls.stream()
-                .filter(CompletableFuture::isCompletedExceptionally)
-                .toList();
-        assertFalse(refused.isEmpty());
-        refused.forEach(call -> assertEquals(Outcome.Reason.BUSY, refusal(call)));
-        assertTrue(calls.stream().allMatch(CompletableFuture::isDone));
-        assertEquals(calls.size() - refused.size(), stricter.reserved);
+        assertFalse(calls.stream().allMatch(CompletableFuture::isDone));
+        cluster.tick(1);
+        calls.forEach(call -> assertTrue(cluster.settled(call)));
+        assertEquals(calls.size(), stricter.reserved);
     }
 
     @Test
-    void the_old_release_continues_if_the_new_release_crashes_at_any_step_of_the_handover() {
+    void the_old_release_continues_if_the_new_release_crashes_at_any_step_before_it_serves() {
         start(0, new Warehouse(100));
-        boolean hasTakenOver = false;
-        for (int steps = 1; !hasTakenOver; steps++) {
-            CompletableFuture<ServiceInfo> ready = register(2, new Warehouse(5));
+        for (int steps = 1; ; steps++) {
+            register(2, new Warehouse(5));
             for (int i = 0; i < steps; i++) {
                 step();
             }
-            hasTakenOver = ready.isDone();
+            if (cluster.nodes
+                    .get(0)
+                    .machine
+                    .service(NAME)
+                    .orElseThrow()
+                    .serving()
+                    .contains(cluster.nodes.get(2).member.id())) {
+                assertTrue(steps > 3, "steps: " + steps);
+                return;
+            }
             cluster.crash(2);
             cluster.join();
             cluster.settle();

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -84,6 +86,7 @@ class InterfaceEvolutionTest {
 
     private static final OldOrder OLD_ORDER = new OldOrder("tea", OldSpeed.NORMAL);
     private static final Order WITH_NOTE = new Order("tea", Speed.NORMAL, Optional.of("green"));
+    private static final Order WITHOUT_NOTE = new Order("tea", Speed.NORMAL, Optional.empty());
 
     private final Cluster cluster = new Cluster(2);
     private final Registration first = start(0, OldShop.class, new FirstRelease());
@@ -108,22 +111,50 @@ class InterfaceEvolutionTest {
         assertEquals(
                 new OldReceipt(1, List.of(OLD_ORDER)),
                 cluster.settled(proxy(OldShop.class).place(OLD_ORDER)));
-        assertEquals("Ann", cluster.settled(proxy(Shop.class).place(WITH_NOTE)).clerk());
+        assertEquals(
+                "Ann", cluster.settled(proxy(Shop.class).place(WITHOUT_NOTE)).clerk());
 
         assertEquals(0, cluster.at(0).list().get("shop").mismatches());
     }
 
     @Test
-    void new_record_component_of_an_argument_arrives_empty_until_all_replicas_have_it() {
+    void value_in_a_new_record_component_is_refused_until_all_replicas_have_it() {
         start(1, Shop.class, new SecondRelease());
 
-        Receipt during = cluster.settled(proxy(Shop.class).place(WITH_NOTE));
+        Throwable during = cluster.failure(proxy(Shop.class).place(WITH_NOTE));
         first.close();
         cluster.settle();
         Receipt after = cluster.settled(proxy(Shop.class).place(WITH_NOTE));
 
-        assertEquals(Optional.empty(), during.orders().get(0).note());
-        assertEquals(List.of(WITH_NOTE), after.orders());
+        assertTrue(assertInstanceOf(NotExecutedException.class, during)
+                .getMessage()
+                .contains("'note'"));
+        assertEquals(new Receipt(1, List.of(WITH_NOTE), "Ann"), after);
+    }
+
+    @Test
+    void value_in_a_component_that_the_serving_release_lacks_is_refused() {
+        assertInstanceOf(
+                NotExecutedException.class, cluster.failure(proxy(Shop.class).place(WITH_NOTE)));
+
+        assertEquals(1, cluster.settled(proxy(Shop.class).place(WITHOUT_NOTE)).number());
+    }
+
+    /** The replay must give the results that the callers got. */
+    @Test
+    void call_of_level_0_is_replayed_without_the_component_after_the_level_was_raised() {
+        Cluster old = new Cluster(1, 0);
+        old.at(0).replicate(OldShop.class, "shop", new FirstRelease()).active();
+        old.settled(old.at(0).proxy(Shop.class, "shop").place(WITH_NOTE));
+        old.raiseLevel();
+        old.crashAndRestart(0);
+
+        old.at(0).replicate(OldShop.class, "shop", new FirstRelease()).active();
+
+        assertEquals(
+                2,
+                old.settled(old.at(0).proxy(Shop.class, "shop").place(WITHOUT_NOTE))
+                        .number());
     }
 
     @Test
@@ -209,7 +240,7 @@ class InterfaceEvolutionTest {
     }
 
     @Test
-    void new_record_component_is_dropped_while_a_replica_lacks_it_even_if_another_overload_has_that_component(
+    void new_record_component_is_refused_while_a_replica_lacks_it_even_if_another_overload_has_that_component(
             @TempDir Path folder) throws Exception {
         List<String> received = new ArrayList<>();
         Class<?> next = release(folder.resolve("2"), "String item, String note");
@@ -217,8 +248,10 @@ class InterfaceEvolutionTest {
         record(1, next, received);
         Class<?> order = next.getClassLoader().loadClass("Post$Order");
 
-        next.getMethod("send", order)
-                .invoke(cluster.at(1).proxy(next, "post"), order.getConstructors()[0].newInstance("tea", "urgent"));
+        for (String note : Arrays.asList("urgent", null)) {
+            next.getMethod("send", order)
+                    .invoke(cluster.at(1).proxy(next, "post"), order.getConstructors()[0].newInstance("tea", note));
+        }
         cluster.settle();
 
         assertEquals(List.of("Order[item=tea]", "Order[item=tea, note=null]"), received);

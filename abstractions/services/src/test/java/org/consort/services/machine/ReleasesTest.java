@@ -17,6 +17,7 @@ import org.consort.Registration;
 import org.consort.VoterId;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
+import org.consort.service.Services;
 import org.consort.services.machine.Inventory.Warehouse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,18 +93,20 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void calls_are_rejected_as_busy_while_the_last_replica_leaves() {
+    void call_that_is_made_while_the_last_replica_leaves_waits_for_the_next_release() {
         start(0, new Warehouse(100));
         reserve(10, 10);
 
         cluster.settled(cluster.nodes.get(0).machine.prepareToLeave());
-        Throwable late = cluster.failure(proxy(1).reserve(10));
+        CompletableFuture<Boolean> late = proxy(1).reserve(10);
+        cluster.tick(1);
         cluster.crash(0);
         start(0, stricter);
+        cluster.tick(1);
 
-        assertEquals(Outcome.Reason.BUSY, ((NotExecutedException) late).reason());
+        assertFalse(cluster.settled(late));
         assertReserved(100);
-        assertEquals(0, stricter.executed);
+        assertEquals(1, stricter.executed);
     }
 
     @Test
@@ -133,7 +136,7 @@ class ReleasesTest extends InventoryFixture {
     }
 
     @Test
-    void next_release_has_the_effects_of_all_calls_after_the_voters_were_stopped_one_by_one() {
+    void next_release_has_the_effects_of_all_confirmed_calls_after_the_voters_were_stopped_one_by_one() {
         orderAfterTheMajorityHasLeft();
 
         cluster.restart();
@@ -141,7 +144,7 @@ class ReleasesTest extends InventoryFixture {
         start(0, stricter);
         cluster.tick(1);
 
-        assertReserved(11);
+        assertReserved(10);
     }
 
     @Test
@@ -165,7 +168,15 @@ class ReleasesTest extends InventoryFixture {
 
         cluster.leave(1);
 
-        assertInstanceOf(NotExecutedException.class, cluster.failure(proxy(1).reserve(10)));
+        CompletableFuture<Boolean> order = proxy(1).reserve(10);
+        cluster.tick(3);
+        assertFalse(order.isDone());
+        cluster.nodes.get(1).advanceClocks(Services.DEFAULT_TIMEOUT);
+        cluster.tick(1);
+        assertEquals(
+                Outcome.Reason.BUSY,
+                assertInstanceOf(NotExecutedException.class, cluster.failure(order))
+                        .reason());
     }
 
     @Test

@@ -61,8 +61,8 @@ class StateContinuityTest {
         old.settle();
 
         assertEquals(result, cluster.settled(((ServiceInvoker) cluster.at(0)).invoke(first)));
-        assertEquals(3, add("c"));
-        assertEquals(3, notes.executed);
+        assertEquals(2, add("c"));
+        assertEquals(2, notes.executed);
     }
 
     private void update(NotesService object) {

@@ -2,6 +2,7 @@ package org.consort.services.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -52,8 +53,16 @@ class FieldHashesTest {
     @Configuration(currency = "USD")
     private interface America {}
 
+    private static final class Blocked extends LinkedHashSet<String> {
+        private static final long serialVersionUID = 1L;
+
+        Blocked(String customer) {
+            super(List.of(customer));
+        }
+    }
+
     private static Map<String, Long> hashes(Object value) {
-        return FieldHashes.of(new Holder(value));
+        return FieldHashes.of(new Holder(value), path -> true);
     }
 
     static Stream<IntFunction<Object>> values() {
@@ -69,6 +78,7 @@ class FieldHashesTest {
                 n -> (n == 1 ? Europe.class : America.class).getAnnotation(Configuration.class),
                 n -> List.of(n, 3 - n),
                 n -> Set.of("blocked " + n),
+                n -> new Blocked("customer " + n),
                 n -> Map.of("tea", n, "milk", 3 - n),
                 n -> Optional.of("EUR" + n),
                 n -> new AtomicInteger(n),
@@ -87,6 +97,12 @@ class FieldHashesTest {
     @Test
     void equal_sets_have_equal_hashes_regardless_of_iteration_order() {
         assertEquals(hashes(new LinkedHashSet<>(List.of("a", "b"))), hashes(new LinkedHashSet<>(List.of("b", "a"))));
+    }
+
+    @Test
+    void each_field_of_a_nested_object_has_its_own_hash() {
+        assertEquals(
+                Set.of("this.value", "this.value.value"), hashes(new Holder(1)).keySet());
     }
 
     @Test
@@ -111,11 +127,11 @@ class FieldHashesTest {
             chain = new Holder(chain);
         }
 
-        assertEquals(Set.of("value"), hashes(List.of(cycle, chain)).keySet());
+        assertEquals(Set.of("this.value"), hashes(List.of(cycle, chain)).keySet());
     }
 
     @Test
-    void hashing_does_not_read_the_elements_of_a_collection_class_from_outside_the_jdk() {
+    void hashing_does_not_read_the_elements_of_a_collection_that_the_application_implements() {
         List<Object> remote = new AbstractList<>() {
             @Override
             public Object get(int index) {
@@ -128,6 +144,6 @@ class FieldHashesTest {
             }
         };
 
-        assertEquals(Set.of("value"), hashes(remote).keySet());
+        assertTrue(hashes(remote).containsKey("this.value"));
     }
 }

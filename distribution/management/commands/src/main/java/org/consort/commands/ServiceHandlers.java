@@ -48,6 +48,12 @@ final class ServiceHandlers {
                         .destroys(
                                 "if the rules have changed, effects of the calls to '{NAME}' since its last checkpoint")
                         .prints(columns),
+                new Command(
+                                "service promote NAME [--force]",
+                                "Make the release of this node's standby replica serve",
+                                "POST ~/service-promotions/{NAME}")
+                        .destroys("the part of the state of '{NAME}' that this node's release does not load")
+                        .prints(columns),
                 new Command("service remove NAME [--force]", "Delete a service's state", "DELETE ~/services/{NAME}")
                         .destroys("the state of '{NAME}'")
                         .prints(columns));
@@ -68,6 +74,11 @@ final class ServiceHandlers {
                                 "POST",
                                 "/v1/groups/{group}/service-replays/{service}",
                                 request -> change(request, Services::acceptReplay))
+                        .localOnly(),
+                Route.of(
+                                "POST",
+                                "/v1/groups/{group}/service-promotions/{service}",
+                                request -> change(request, Services::promote))
                         .localOnly(),
                 Route.of("DELETE", SERVICES + "/{service}", request -> change(request, Services::remove))
                         .localOnly());

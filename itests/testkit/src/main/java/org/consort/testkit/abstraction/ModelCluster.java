@@ -144,7 +144,16 @@ public abstract class ModelCluster<N extends ClusterNode<?>> {
      * view.
      */
     public N prepare(int sponsor) {
-        N node = newNode(nextMember());
+        return prepare(sponsor, nextMember());
+    }
+
+    /** Like {@link #prepare(int)}, for a node with the given ID, such as the next incarnation of a member. */
+    public N prepare(int sponsor, MemberId id) {
+        return prepare(sponsor, new Member(nextOrdinal++, id, Map.of(), Map.of()));
+    }
+
+    private N prepare(int sponsor, Member member) {
+        N node = newNode(member);
         transfer(nodes.get(sponsor), node);
         return node;
     }

@@ -1,0 +1,201 @@
+package org.consort.services.machine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.consort.Group.Condition.Kind;
+import org.consort.NotExecutedException;
+import org.consort.VoterId;
+import org.consort.service.ServiceInfo;
+import org.consort.services.machine.Inventory.Warehouse;
+import org.junit.jupiter.api.Test;
+
+/** Tests that only a deployment or an operator replaces the serving release. */
+class DeploymentsTest extends InventoryFixture {
+
+    private static final String NONE = "none";
+
+    private void run(int at, String name) {
+        cluster.at(at)
+                .replicateWith(Inventory.class, NAME, () -> new Warehouse(100))
+                .release(name)
+                .active();
+        cluster.settle();
+    }
+
+    private void runAll(int nodes, String name) {
+        while (cluster.nodes.size() < nodes) {
+            cluster.join();
+        }
+        IntStream.range(0, nodes).forEach(at -> run(at, name));
+    }
+
+    private void restart(int at, String name) {
+        cluster.settled(cluster.nodes.get(at).machine.prepareToLeave());
+        cluster.crashAndRestart(at);
+        run(at, name);
+    }
+
+    private void assertServing(String name) {
+        assertEquals(
+                name,
+                cluster.at(0).list().get(NAME).replicas().stream()
+                        .filter(replica -> replica.role() == ServiceInfo.Role.READY)
+                        .map(ServiceInfo.Replica::release)
+                        .findFirst()
+                        .orElse(NONE));
+    }
+
+    private void rollOutToHalf() {
+        runAll(4, "old");
+        restart(3, "new");
+        assertServing("old");
+        restart(2, "new");
+        assertServing("new");
+    }
+
+    @Test
+    void restarts_in_the_middle_of_a_rollout_do_not_bring_the_old_release_back() {
+        rollOutToHalf();
+
+        restart(0, "old");
+        restart(1, "old");
+        restart(2, "new");
+
+        assertServing("new");
+        assertHealthy();
+    }
+
+    @Test
+    void old_pods_that_return_with_new_names_do_not_bring_the_old_release_back() {
+        rollOutToHalf();
+
+        for (int replaced = 0; replaced < 2; replaced++) {
+            cluster.crash(0);
+            cluster.join();
+            run(3, "old");
+        }
+
+        assertServing("new");
+    }
+
+    @Test
+    void old_release_waits_for_a_command_if_the_new_one_is_gone() {
+        rollOutToHalf();
+        reserve(1, 10);
+
+        cluster.leave(3);
+        cluster.leave(2);
+        cluster.tick(3);
+        assertServing(NONE);
+        assertCondition(0, Kind.MODEL_DEGRADED, "service promote");
+
+        cluster.settled(cluster.at(0).promote(NAME));
+        assertServing("old");
+        assertReserved(10);
+        assertHealthy();
+    }
+
+    @Test
+    void deploying_the_old_release_again_rolls_back() {
+        rollOutToHalf();
+
+        restart(2, "old");
+
+        assertServing("old");
+    }
+
+    @Test
+    void rollback_with_new_pod_names_takes_over_with_a_majority() {
+        rollOutToHalf();
+
+        for (String serving : List.of("new", "new", "old")) {
+            cluster.join();
+            run(cluster.nodes.size() - 1, "old");
+            assertServing(serving);
+        }
+    }
+
+    @Test
+    void canary_is_not_promoted_by_crashes_and_restarts() {
+        runAll(3, "old");
+        restart(2, "new");
+
+        cluster.crashAndRestart(0);
+        assertCondition(2, Kind.MODEL_DEGRADED, "no failure can be tolerated");
+        restart(2, "new");
+        assertServing("old");
+        cluster.crashAndRestart(1);
+        assertServing(NONE);
+        run(0, "old");
+        run(1, "old");
+
+        assertServing("old");
+        assertHealthy();
+    }
+
+    @Test
+    void canary_is_not_promoted_by_stopping_a_durable_group() {
+        cluster.voters =
+                cluster.nodes.stream().map(node -> VoterId.of(node.member)).toList();
+        runAll(3, "old");
+        restart(2, "new");
+
+        cluster.leave(0);
+        cluster.leave(0);
+
+        assertServing(NONE);
+    }
+
+    @Test
+    void operator_promotes_a_canary() {
+        runAll(3, "old");
+        restart(2, "new");
+        reserve(1, 10);
+
+        assertInstanceOf(
+                NotExecutedException.class, cluster.failure(cluster.at(0).promote(NAME)));
+        cluster.settled(cluster.at(2).promote(NAME));
+
+        assertServing("new");
+        assertReserved(10);
+    }
+
+    @Test
+    void broken_release_of_the_only_node_is_undone_by_starting_the_old_one() {
+        run(0, "old");
+        reserve(1, 10);
+        cluster.settled(cluster.nodes.get(0).machine.prepareToLeave());
+        cluster.crashAndRestart(0);
+        Warehouse broken = new Warehouse(5);
+        broken.canLoad = false;
+        start(0, broken);
+
+        restart(0, "old");
+
+        assertReserved(10);
+    }
+
+    @Test
+    void rollout_that_began_at_level_0_is_not_undone_by_a_restart_after_the_raise() {
+        Cluster old = new Cluster(2, 0);
+        for (int at = 0; at < 2; at++) {
+            old.at(at)
+                    .replicate(Inventory.class, NAME, new Warehouse(100))
+                    .release("r" + at)
+                    .active();
+            old.settle();
+        }
+        old.raiseLevel();
+
+        old.crashAndRestart(0);
+        old.at(0)
+                .replicate(Inventory.class, NAME, new Warehouse(100))
+                .release("r0")
+                .active();
+
+        assertEquals("r1", old.settled(old.at(0).ready(NAME)).replicas().get(0).release());
+    }
+}
