@@ -42,7 +42,6 @@ public class Shop {
 
         public void load(InputStream stream) throws IOException {
             DataInputStream in = new DataInputStream(stream);
-            reserved.clear();
             for (int left = in.readInt(); left > 0; left--) {
                 reserved.put(in.readUTF(), in.readInt());
             }
@@ -57,7 +56,7 @@ public class Shop {
                     .with("quorum.storage", "durable")
                     .seeds("127.0.0.1:7800", "127.0.0.1:7801", "127.0.0.1:7802"));
             Services services = group.get(Services.class);
-            services.replicate(Inventory.class, "inventory", new Warehouse()).active();
+            services.replicateWith(Inventory.class, "inventory", Warehouse::new).active();
             services.ready("inventory").join();
 
             Inventory inventory = services.proxy(Inventory.class, "inventory");

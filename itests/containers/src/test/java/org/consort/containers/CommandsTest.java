@@ -103,6 +103,7 @@ class CommandsTest {
         0 service list -> SERVICE REPLICATION
         1 service checkpoint none -> has ever had a service 'none'
         1 service accept none --force -> has no object of service 'none'
+        1 service promote none --force -> has ever had a service 'none'
         1 service remove none --force -> there is no service 'none'
         2 job submit true --time 600 -> a duration with a unit
         0 job submit echo hello --id j@ --time 10m -> QUEUED
