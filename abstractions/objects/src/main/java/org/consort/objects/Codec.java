@@ -26,9 +26,9 @@ public interface Codec<T> {
 
     /**
      * Returns the built-in codec of a type. Strings are stored as UTF-8, and byte arrays as they are. Numbers, enums,
-     * records, arrays, {@link UUID} and the values of {@code java.time} use the encoding of replicated services.
-     * Records may also contain optionals, lists, sets and maps. A sealed interface is supported if only records and
-     * enums implement it. The bytes never name a class to load.
+     * records, JavaBeans, arrays, {@link UUID}, {@code Date}, {@code URI} and the values of {@code java.time} use the
+     * encoding of replicated services. Records may also contain optionals, lists, sets and maps. A sealed interface is
+     * supported if only records and enums implement it. The bytes never name a class to load.
      *
      * <p>A record may be renamed, and may reorder, gain and lose components. Unknown components are ignored, and
      * survive a map's {@code compute}, {@code merge} and {@code replace}. Those throw if they would replace a record
@@ -59,9 +59,11 @@ public interface Codec<T> {
 
     /**
      * Lets the maps, queues and topics of a group use an encoding for the types that the {@linkplain #of(Class)
-     * built-in codecs} do not support, including such types within records. The fallback applies to objects that are
-     * created with a class instead of a codec while the registration is open. It never applies to keys. A new fallback
-     * replaces the previous one. The Spring Boot starter registers the application's Jackson mapper.
+     * built-in codecs} do not support, including such types within records. It also encodes all JavaBeans, DTOs, and
+     * values declared as {@code Date}, {@code URI}, {@code ArrayList}, {@code HashSet} or {@code HashMap}. The fallback
+     * applies to objects that are created with a class instead of a codec while the registration is open. It never
+     * applies to keys. A new fallback replaces the previous one. The Spring Boot starter registers the application's
+     * Jackson mapper.
      */
     @Provisional
     static Registration registerFallback(Group group, ValueEncoding encoding) {

@@ -87,7 +87,9 @@ public final class Components {
                 return visit(path, array.getGenericComponentType(), into);
             } else if (raw.isArray()) {
                 return visit(path, raw.getComponentType(), into);
-            } else if (raw == Map.class && type instanceof ParameterizedType map) {
+            } else if (Map.class.isAssignableFrom(raw)
+                    && type instanceof ParameterizedType map
+                    && map.getActualTypeArguments().length == 2) {
                 Type[] arguments = map.getActualTypeArguments();
                 into.selected.put(
                         ContainerShapes.KEY, visit(path + ContainerShapes.KEY, arguments[0], new Components()));

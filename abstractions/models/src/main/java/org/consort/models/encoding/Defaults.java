@@ -3,7 +3,6 @@ package org.consort.models.encoding;
 import java.lang.reflect.Array;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -28,12 +27,12 @@ final class Defaults {
      */
     private static final Set<Integer> NOT_CONTAINERS = Stream.concat(ScalarShapes.types(), Stream.of(AnyRecord.class))
             .filter(type -> !type.isArray())
-            .map(type -> Fingerprint.outline(type, Class::isRecord))
+            .map(type -> new Shapes(true, Optional.empty()).outline(type))
             .collect(Collectors.toUnmodifiableSet());
 
     private Defaults() {}
 
-    /** Returns the value of a component that is missing from the encoded record. */
+    /** Returns the value of a missing component that is {@linkplain Shapes#encodedAs encoded as} this type. */
     static @Nullable Object of(Class<?> type) {
         if (type.isPrimitive()) {
             return Array.get(Array.newInstance(type, 1), 0);
@@ -41,9 +40,9 @@ final class Defaults {
             return Array.newInstance(type.getComponentType(), 0);
         } else if (type == Optional.class) {
             return Optional.empty();
-        } else if (type == List.class || type == Collection.class) {
+        } else if (type == List.class) {
             return new ArrayList<>();
-        } else if (type == Set.class || type == LinkedHashSet.class) {
+        } else if (type == Set.class) {
             return new LinkedHashSet<>();
         }
         return type == Map.class ? new LinkedHashMap<>() : null;

@@ -5,13 +5,9 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.function.Predicate;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.consort.internal.Utf8;
 import org.consort.spi.replication.TypeArguments;
@@ -22,18 +18,15 @@ import org.consort.spi.replication.TypeArguments;
  */
 final class Fingerprint {
 
-    private static final Map<Class<?>, Class<?>> SAME_ENCODING =
-            Map.of(Collection.class, List.class, LinkedHashSet.class, Set.class);
-
     private final CRC32C hash = new CRC32C();
     private final List<Type> records = new ArrayList<>();
 
     private final boolean withConstants;
     private final boolean isOutline;
-    private final Predicate<Class<?>> isStruct;
+    private final Shapes lookup;
 
-    private Fingerprint(boolean withConstants, boolean isOutline, Predicate<Class<?>> isStruct) {
-        this.isStruct = isStruct;
+    private Fingerprint(boolean withConstants, boolean isOutline, Shapes lookup) {
+        this.lookup = lookup;
         this.isOutline = isOutline;
         this.withConstants = withConstants;
     }
@@ -45,7 +38,7 @@ final class Fingerprint {
      *     constants are stored by name and are never mistaken for each other
      */
     static int of(List<Type> types, boolean withConstants) {
-        Fingerprint fingerprint = new Fingerprint(withConstants, false, Struct::isStruct);
+        Fingerprint fingerprint = new Fingerprint(withConstants, false, new Shapes(false, Optional.empty()));
         types.forEach(fingerprint::add);
         return (int) fingerprint.hash.getValue();
     }
@@ -54,8 +47,8 @@ final class Fingerprint {
      * Returns a coarser hash, which ignores the components of records, the subtypes of sealed interfaces, and the
      * package or enclosing class of an application's classes.
      */
-    static int outline(Type type, Predicate<Class<?>> isStruct) {
-        Fingerprint fingerprint = new Fingerprint(false, true, isStruct);
+    static int outline(Type type, Shapes lookup) {
+        Fingerprint fingerprint = new Fingerprint(false, true, lookup);
         fingerprint.add(type);
         return (int) fingerprint.hash.getValue();
     }
@@ -75,11 +68,11 @@ final class Fingerprint {
         if (raw.isArray()) {
             add("[]");
             add(raw.getComponentType());
-        } else if (isOutline && isStruct.test(raw)) {
+        } else if (isOutline && lookup.isStruct(raw)) {
             add("{}");
         } else if (records.contains(type)) {
             add("#" + records.indexOf(type));
-        } else if (isStruct.test(raw)) {
+        } else if (lookup.isStruct(raw)) {
             records.add(type);
             add("{");
             new Struct(type)
@@ -101,7 +94,7 @@ final class Fingerprint {
                         .forEach(this::add);
             }
         } else {
-            String name = SAME_ENCODING.getOrDefault(raw, raw).getName();
+            String name = lookup.encodedAs(raw).getName();
             add(isOutline && !name.startsWith("java.") ? raw.getSimpleName() : name);
             if (type instanceof ParameterizedType generic) {
                 Arrays.stream(generic.getActualTypeArguments()).forEach(this::add);

@@ -107,7 +107,8 @@ public final class JsonMapping {
             return null;
         } else if (isSequence(boxed) && json instanceof List<?> list) {
             return sequence(list, type, where);
-        } else if (boxed == Map.class && (hasTextKeys(type) ? json instanceof Map : json instanceof List)) {
+        } else if (Map.class.isAssignableFrom(boxed)
+                && (hasTextKeys(type) ? json instanceof Map : json instanceof List)) {
             return map(json, type, where);
         } else if (json instanceof Map<?, ?> object && Struct.isStruct(boxed)) {
             Struct struct = new Struct(type);
@@ -261,6 +262,7 @@ public final class JsonMapping {
             return hasTextKeys(type) ? object(pairs) : sorted(pairs);
         } else if (Struct.isStruct(boxed)) {
             Struct struct = new Struct(type);
+            struct.checkClassOf(value);
             return object(struct.parts().stream()
                     .map(part -> List.of(part.name(), toJson(struct.get(value, part), part.type(), depth + 1))));
         }
@@ -275,7 +277,7 @@ public final class JsonMapping {
         }
         return value instanceof Boolean
                 ? value
-                : value instanceof Enum<?> constant ? constant.name() : value.toString();
+                : value instanceof Enum<?> constant ? constant.name() : ScalarShapes.format(value);
     }
 
     private static Object object(Stream<List<Object>> pairs) {
@@ -302,7 +304,7 @@ public final class JsonMapping {
     /**
      * Returns the JSON Schema of a type.
      *
-     * @param components receives the schemas of records and DTOs, keyed by the names that the result uses in its
+     * @param components receives the schemas of records, beans and DTOs, keyed by the names that the result uses in its
      *     references to {@code #/components/schemas/}
      */
     public static Object schema(Type type, Map<String, Object> components) {
@@ -326,10 +328,10 @@ public final class JsonMapping {
         } else if (isSequence(boxed)) {
             name = "array";
             schema.put("items", schema(argument(type, 0), components));
-        } else if (boxed == Map.class && hasTextKeys(type)) {
+        } else if (Map.class.isAssignableFrom(boxed) && hasTextKeys(type)) {
             name = "object";
             schema.put("additionalProperties", schema(argument(type, 1), components));
-        } else if (boxed == Map.class) {
+        } else if (Map.class.isAssignableFrom(boxed)) {
             name = "array";
             schema.put(
                     "items",

@@ -18,10 +18,10 @@ import org.consort.spi.replication.ValueEncoding;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes values by their declared types: numbers, texts, bytes, enums, records, DTOs, optionals, lists, sets, maps,
- * arrays, the values of {@code java.time}, and sealed interfaces that only records and enums implement. The bytes never
- * name a class to load. They begin with a fingerprint of the type's structure, so a value is read correctly or not at
- * all.
+ * Encodes values by their declared types: numbers, texts, bytes, enums, records, JavaBeans, DTOs, optionals, lists,
+ * sets, maps, arrays, the values of {@code java.time}, dates, URIs, and sealed interfaces that only records and enums
+ * implement. The bytes never name a class to load. They begin with a fingerprint of the type's structure, so a value is
+ * read correctly or not at all.
  *
  * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at
  * every member.
@@ -60,8 +60,9 @@ public final class PlainEncoding implements ValueEncoding {
      * null. A component whose type has changed is refused. A sealed interface may gain and lose subtypes, as an enum
      * may gain and lose constants: only a value of a subtype that the reader lacks is refused.
      *
-     * @param fallback encodes the types that this class does not support, also within records. The output is canonical
-     *     only if the fallback's output is canonical
+     * @param fallback encodes the types that this class does not support, also within records. It also encodes
+     *     JavaBeans, DTOs, {@code Date}, {@code URI}, {@code ArrayList}, {@code HashSet} and {@code HashMap}. The
+     *     output is canonical only if the fallback's output is canonical
      */
     public static PlainEncoding evolving(Optional<ValueEncoding> fallback) {
         return new PlainEncoding(new Shapes(true, fallback));

@@ -19,7 +19,7 @@ import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Encodes a record or DTO, part by part. It looks up the shapes of the parts lazily, because a record may contain
+ * Encodes a record, bean or DTO, part by part. It looks up the shapes of the parts lazily, because a record may contain
  * itself.
  *
  * <p>The parts are stored in the order of their names, so a record may reorder its components. In an evolving encoding,
@@ -56,10 +56,19 @@ final class RecordShape implements UnknownParts.Compound {
     private List<Shape> shapes() {
         List<Shape> known = shapes;
         if (known == null) {
-            known = struct.parts().stream().map(part -> lookup.of(part.type())).toList();
+            known = struct.parts().stream().map(this::shapeOf).toList();
             shapes = known;
         }
         return known;
+    }
+
+    private Shape shapeOf(Struct.Part part) {
+        try {
+            return lookup.of(part.type());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "'" + part.name() + "' of " + generic.getTypeName() + ": " + e.getMessage(), e);
+        }
     }
 
     @Override
@@ -76,6 +85,7 @@ final class RecordShape implements UnknownParts.Compound {
             return;
         }
 
+        struct.checkClassOf(value);
         out.enter();
         List<Shape> all = shapes();
         if (lookup.isEvolving()) {
@@ -148,7 +158,8 @@ final class RecordShape implements UnknownParts.Compound {
             throw new IllegalArgumentException("the value has none of the components of " + generic.getTypeName());
         }
         for (int i = found.nextClearBit(0); i < values.length; i = found.nextClearBit(i + 1)) {
-            values[i] = Defaults.of(TypeArguments.raw(struct.parts().get(i).type()));
+            values[i] = Defaults.of(
+                    lookup.encodedAs(TypeArguments.raw(struct.parts().get(i).type())));
         }
     }
 

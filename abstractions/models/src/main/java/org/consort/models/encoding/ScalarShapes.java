@@ -5,6 +5,7 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -14,6 +15,7 @@ import java.time.OffsetDateTime;
 import java.time.Period;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,13 +99,17 @@ final class ScalarShapes {
             return parser(type).map(parser -> constant(type, parser));
         }
         return Optional.ofNullable(ALL.get(type))
-                .or(() -> parser(type)
-                        .map(parser -> text(value -> type.cast(value).toString(), parser)));
+                .or(() -> parser(type).map(parser -> text(value -> format(type.cast(value)), parser)));
     }
 
     /** Returns the JDK's types that have a shape here, apart from enums. */
     static Stream<Class<?>> types() {
         return Stream.concat(ALL.keySet().stream(), PARSERS.keySet().stream());
+    }
+
+    /** Returns the text that the {@link #parser} of the value's type accepts. */
+    static String format(Object value) {
+        return value instanceof Date date ? Dates.format(date) : value.toString();
     }
 
     /** Returns the parser for a type whose values are encoded as text, or empty for any other type. */
@@ -190,6 +196,8 @@ final class ScalarShapes {
         all.put(OffsetDateTime.class, OffsetDateTime::parse);
         all.put(ZonedDateTime.class, ZonedDateTime::parse);
         all.put(ZoneId.class, ZoneId::of);
+        all.put(Date.class, Dates::parse);
+        all.put(URI.class, URI::create);
         return Map.copyOf(all);
     }
 }

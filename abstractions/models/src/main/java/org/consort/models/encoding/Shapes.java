@@ -5,8 +5,13 @@ import java.io.IOException;
 import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Date;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +33,16 @@ import org.jspecify.annotations.Nullable;
  *     for each path through its values
  */
 record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Shape> records) {
+
+    private static final Map<Class<?>, Class<?>> SAME_ENCODING =
+            Map.of(Collection.class, List.class, LinkedHashSet.class, Set.class);
+
+    /** The types that a fallback encodes if there is one. Stored values have its bytes, so this must not change. */
+    private static final Set<Class<?>> LEFT_TO_FALLBACK =
+            Set.of(Date.class, URI.class, ArrayList.class, HashSet.class, HashMap.class);
+
+    private static final Map<Class<?>, Class<?>> IMPLEMENTATIONS =
+            Map.of(ArrayList.class, List.class, HashSet.class, Set.class, HashMap.class, Map.class);
 
     Shapes(boolean isEvolving, Optional<ValueEncoding> fallback) {
         this(isEvolving, fallback, new ConcurrentHashMap<>());
@@ -59,21 +74,34 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
     }
 
     /**
-     * Returns true if the type is encoded part by part. If there is a fallback encoding, a DTO is left to the fallback,
-     * because the DTO may have annotations and defaults that only the fallback supports.
+     * Returns true if the type is encoded part by part. If there is a fallback encoding, a DTO or bean is left to the
+     * fallback, because it may have annotations and defaults that only the fallback supports.
      */
     boolean isStruct(Class<?> type) {
         return type.isRecord() || fallback.isEmpty() && Struct.isStruct(type);
     }
 
+    /**
+     * Returns {@code List}, {@code Set} or {@code Map} for a type that is encoded like it, and else the type itself.
+     */
+    Class<?> encodedAs(Class<?> type) {
+        return isLeftToFallback(type)
+                ? type
+                : IMPLEMENTATIONS.getOrDefault(type, SAME_ENCODING.getOrDefault(type, type));
+    }
+
+    private boolean isLeftToFallback(Class<?> type) {
+        return fallback.isPresent() && LEFT_TO_FALLBACK.contains(type);
+    }
+
     /** See {@link Fingerprint#outline}. */
     int outline(Type type) {
-        return Fingerprint.outline(type, this::isStruct);
+        return Fingerprint.outline(type, this);
     }
 
     private Shape ofClass(Class<?> type) {
         Optional<Shape> scalar = ScalarShapes.of(type);
-        if (scalar.isPresent()) {
+        if (scalar.isPresent() && !isLeftToFallback(type)) {
             return scalar.get();
         } else if (isStruct(type)) {
             return ofStruct(type);
@@ -84,11 +112,11 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
         }
         return other(
                 type,
-                "use primitives, String, byte[], enums, records, sealed interfaces that only records and enums implement, classes with only public fields, Optional, List, Set or Map with type arguments, arrays of these, or java.time");
+                "use primitives, String, byte[], enums, records, sealed interfaces that only records and enums implement, JavaBeans, classes with only public fields, Optional, List, Set or Map with type arguments, arrays of these, java.time, Date or URI");
     }
 
     private Shape ofGeneric(ParameterizedType type) {
-        Class<?> raw = TypeArguments.raw(type);
+        Class<?> raw = encodedAs(TypeArguments.raw(type));
         Type[] arguments = type.getActualTypeArguments();
         if (isStruct(raw)) {
             return ofStruct(type);
@@ -96,16 +124,16 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
             return new ScalarShapes.Boxed(new SealedShape(type, this));
         } else if (raw == Optional.class) {
             return ContainerShapes.optional(of(arguments[0]));
-        } else if (raw == List.class || raw == Collection.class) {
+        } else if (raw == List.class) {
             return ContainerShapes.list(of(arguments[0]));
-        } else if (raw == Set.class || raw == LinkedHashSet.class) {
+        } else if (raw == Set.class) {
             return ContainerShapes.set(of(arguments[0]));
         } else if (raw == Map.class) {
             return ContainerShapes.map(of(arguments[0]), of(arguments[1]));
         }
         return other(
                 type,
-                "the supported generic types are Optional, List, Set, Map, records, and sealed interfaces that only records and enums implement");
+                "the supported generic types are Optional, Collection, List, ArrayList, Set, HashSet, Map, HashMap, records, JavaBeans, and sealed interfaces that only records and enums implement");
     }
 
     private Shape ofStruct(Type type) {
@@ -113,9 +141,16 @@ record Shapes(boolean isEvolving, Optional<ValueEncoding> fallback, Map<Type, Sh
     }
 
     private Shape other(Type type, String instead) {
-        ValueEncoding encoding = fallback.orElseThrow(() -> new IllegalArgumentException("type " + type.getTypeName()
-                + " can't be encoded: " + instead + "; or supply your own encoding or codec"));
+        ValueEncoding encoding = fallback.orElseThrow(
+                () -> new IllegalArgumentException("type " + type.getTypeName() + " can't be encoded: "
+                        + whyNoBean(TypeArguments.raw(type)) + instead + "; or supply your own encoding or codec"));
         return new ScalarShapes.Boxed(new UnknownParts.Tracked(new Foreign(type, encoding)));
+    }
+
+    private static String whyNoBean(Class<?> type) {
+        return Bean.isOfJdk(type)
+                ? ""
+                : "it is not a JavaBean, because " + Bean.problem(type).orElseThrow() + "; or ";
     }
 
     private record Foreign(Type type, ValueEncoding encoding) implements UnknownParts.Compound {

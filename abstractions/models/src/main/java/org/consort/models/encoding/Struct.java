@@ -17,21 +17,23 @@ import org.consort.spi.replication.TypeArguments;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The named parts of a record, or of a data transfer object (DTO) as OSGi defines it: a class with a public constructor
- * without parameters, whose fields are all public and not final. A DTO's parts are in the order of their names.
+ * The named parts of a record, of a {@link Bean}, or of a data transfer object (DTO) as OSGi defines it: a class with a
+ * public constructor without parameters, whose fields are all public and not final. The parts of a bean or DTO are in
+ * the order of their names.
  */
 final class Struct {
 
     /**
-     * One component of a record, or one field of a DTO.
+     * One component of a record, property of a bean, or field of a DTO.
      *
-     * @param accessor the record's accessor method, or the DTO's field
+     * @param accessor the record's accessor method, the bean's getter, or the DTO's field
      */
     record Part(String name, Type type, AccessibleObject accessor) {}
 
     private final Class<?> type;
     private final List<Part> parts = new ArrayList<>();
     private final Constructor<?> constructor;
+    private final @Nullable Bean bean;
 
     Struct(Type generic) {
         type = TypeArguments.raw(generic);
@@ -41,7 +43,10 @@ final class Struct {
             parts.add(new Part(
                     component.getName(), arguments.resolve(component.getGenericType()), component.getAccessor()));
         }
-        if (!type.isRecord()) {
+        bean = type.isRecord() || isDto(type) ? null : new Bean(generic);
+        if (bean != null) {
+            bean.properties().forEach(each -> parts.add(new Part(each.name(), each.type(), each.getter())));
+        } else if (!type.isRecord()) {
             fields(type)
                     .sorted(Comparator.comparing(Field::getName))
                     .forEach(field ->
@@ -58,13 +63,16 @@ final class Struct {
     }
 
     static boolean isStruct(Class<?> type) {
-        return type.isRecord()
-                || !Modifier.isAbstract(type.getModifiers())
-                        && Arrays.stream(type.getConstructors()).anyMatch(each -> each.getParameterCount() == 0)
-                        && fields(type).findAny().isPresent()
-                        && fields(type)
-                                .allMatch(field -> Modifier.isPublic(field.getModifiers())
-                                        && !Modifier.isFinal(field.getModifiers()));
+        return type.isRecord() || isDto(type) || Bean.problem(type).isEmpty();
+    }
+
+    private static boolean isDto(Class<?> type) {
+        return !Modifier.isAbstract(type.getModifiers())
+                && Arrays.stream(type.getConstructors()).anyMatch(each -> each.getParameterCount() == 0)
+                && fields(type).findAny().isPresent()
+                && fields(type)
+                        .allMatch(field ->
+                                Modifier.isPublic(field.getModifiers()) && !Modifier.isFinal(field.getModifiers()));
     }
 
     private static Stream<Field> fields(@Nullable Class<?> type) {
@@ -80,26 +88,38 @@ final class Struct {
         return parts;
     }
 
+    /** Throws an {@code IllegalArgumentException} if a value is of a subclass of the bean that has more state. */
+    void checkClassOf(Object value) {
+        if (bean != null) {
+            Bean.requireNoMoreState(value, type);
+        }
+    }
+
     @Nullable
     Object get(Object value, Part part) {
         try {
             return part.accessor() instanceof Field field ? field.get(value) : ((Method) part.accessor()).invoke(value);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalArgumentException(type.getName() + " can't be read: " + e, e);
+            throw new IllegalArgumentException(
+                    type.getName() + " can't be read: " + Objects.requireNonNullElse(e.getCause(), e), e);
         }
     }
 
-    /** Creates an instance of the record or DTO from the values of its parts. */
+    /** Creates an instance from the values of its parts. */
     Object create(@Nullable Object[] values) {
         try {
             if (type.isRecord()) {
                 return constructor.newInstance(values);
             }
-            Object dto = constructor.newInstance();
-            for (int i = 0; i < values.length; i++) {
-                ((Field) parts.get(i).accessor()).set(dto, values[i]);
+            Object instance = constructor.newInstance();
+            if (bean != null) {
+                bean.fill(instance, values);
+                return instance;
             }
-            return dto;
+            for (int i = 0; i < values.length; i++) {
+                ((Field) parts.get(i).accessor()).set(instance, values[i]);
+            }
+            return instance;
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(
                     type.getName() + " can't be created from the received values: "

@@ -126,7 +126,7 @@ class JsonEncodingTest {
                 "Basket",
                 () -> DistributedMap.of(group, "carts", String.class, Basket.class)
                         .get("k"));
-        assertRefused("Cart", () -> DistributedMap.of(group, "keys", Old.Cart.class, String.class));
+        assertRefused("'notes'", () -> DistributedMap.of(group, "keys", New.Order.class, String.class));
     }
 
     @ParameterizedTest
