@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import org.consort.Group;
 import org.consort.Health;
 import org.consort.Member;
+import org.consort.VersionLevel;
 import org.consort.monitoring.HealthFacts;
 
 /** The application's groups, for monitoring. */
@@ -49,6 +50,13 @@ record Groups(List<Group> all) {
         return all.stream().filter(group -> group.name().equals(name)).findFirst();
     }
 
+    static List<Map<String, Object>> versions(List<VersionLevel> levels) {
+        return levels.stream()
+                .<Map<String, Object>>map(each -> new TreeMap<>(
+                        Map.of("module", each.module(), "level", each.level(), "installed", each.installed())))
+                .toList();
+    }
+
     /** Returns a summary of each group, by the group's name. */
     Map<String, Object> details() {
         Map<String, Object> details = new TreeMap<>();
@@ -62,6 +70,7 @@ record Groups(List<Group> all) {
                             "healthy", status.isHealthy(),
                             "problems", HealthFacts.problems(Health.of(group.name(), status)),
                             "failureTolerance", status.failureTolerance(),
+                            "versions", versions(status.versions()),
                             "self", group.self().name(),
                             "members",
                                     status.view().stream()
