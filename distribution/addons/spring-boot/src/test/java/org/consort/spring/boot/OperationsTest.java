@@ -159,8 +159,13 @@ class OperationsTest {
         assertEquals(1, next());
         assertAnswer(200, "{member=a, release=by 10, role=STANDBY}", endpoint.service(group, "services", "counter"));
 
-        assertAnswer(200, "{member=a, release=by 10, role=READY}", post("promote", true));
+        assertAnswer(200, "name=counter", post("promote", true));
 
+        Await.until(
+                "it serves",
+                () -> String.valueOf(
+                                endpoint.service(group, "services", "counter").getBody())
+                        .contains("{member=a, release=by 10, role=READY}"));
         assertEquals(11, next());
     }
 
