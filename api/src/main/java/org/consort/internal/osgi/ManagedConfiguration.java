@@ -14,10 +14,11 @@ import org.consort.Registration;
 import org.consort.internal.Timers;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
+import org.slf4j.Logger;
 
 /**
- * Applies an OSGi configuration to a component, with retries and status reports. The node, its transports and its
- * groups all use this class, so their configurations follow the same rules. Thread-safe.
+ * Applies an OSGi configuration to a component, with retries and status reports. The node, its transports, groups and
+ * servers all use this class, so their configurations follow the same rules. Thread-safe.
  *
  * <ul>
  *   <li>A {@linkplain CachedCopy cached copy} from the previous run is not used if its file has changed.
@@ -98,6 +99,17 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
         unconfirmed = CachedCopy.of(context, latest.version);
         report = Optional.of(describe(ProblemCode.CONFIGURATION_PENDING, "is being applied"));
         status = context.registerService(ProblemSource.class, this, null);
+    }
+
+    /** Returns a log for reports, in which a configuration that is not used has the code {@code CONSORT-H701}. */
+    public static Consumer<Problem> logTo(Logger log) {
+        return report -> {
+            if (report.isLasting()) {
+                log.error("CONSORT-H701 {}", report.message());
+            } else {
+                log.info("{}", report.message());
+            }
+        };
     }
 
     /** Records the properties as the latest version of the configuration, and applies them on the caller's thread. */
@@ -219,7 +231,6 @@ public final class ManagedConfiguration implements ProblemSource, AutoCloseable 
         } catch (PostponedException e) {
             return Optional.of(waiting(e));
         } catch (RuntimeException | LinkageError | OutOfMemoryError e) {
-
             return Optional.of(describe(ProblemCode.CONFIGURATION_REJECTED, "is not used: " + reason(e)));
         }
     }

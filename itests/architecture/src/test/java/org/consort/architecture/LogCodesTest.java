@@ -42,6 +42,7 @@ class LogCodesTest {
         Set<String> said = new TreeSet<>();
         List<String> bare = new ArrayList<>();
         for (Module module : Repository.modules(module -> module.path().equals(Module.HOST)
+                || module.path().equals("api")
                 || module.path().equals(Module.NODE)
                 || module.path().equals(Module.OBJECTS)
                 || module.path().equals("abstractions/services")

@@ -35,9 +35,13 @@ final class DefaultStack {
      * Proposes the stack change once this node has joined, unless a protocol is configured for the group. The returned
      * future completes when the group has decided, and never completes exceptionally.
      */
-    static CompletableFuture<?> apply(Group group, ConfigurationAdmin admin)
-            throws IOException, InvalidSyntaxException {
-        Configuration[] chosen = admin.listConfigurations("(&(service.factoryPid=org.consort.group)(protocol=*))");
+    static CompletableFuture<?> apply(Group group, ConfigurationAdmin admin) throws IOException {
+        Configuration[] chosen;
+        try {
+            chosen = admin.listConfigurations("(&(service.factoryPid=org.consort.group)(protocol=*))");
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException("invalid configuration filter", e);
+        }
         boolean isChosen = Stream.of(Objects.requireNonNullElse(chosen, new Configuration[0]))
                 .map(each -> String.valueOf(each.getProperties().get("name")).trim())
                 .anyMatch(group.name()::equals);

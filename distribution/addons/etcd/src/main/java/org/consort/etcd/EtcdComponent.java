@@ -1,5 +1,11 @@
 package org.consort.etcd;
 
+import java.io.Closeable;
+import java.util.Optional;
+import org.consort.internal.TokenFile;
+import org.consort.internal.osgi.ManagedConfiguration;
+import org.consort.internal.osgi.ReplaceableServer;
+import org.osgi.service.component.annotations.Modified;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -30,7 +36,7 @@ import org.slf4j.Logger;
 
 /**
  * Runs an {@link EtcdServer} for the configuration {@code org.consort.etcd}. The server is restarted when the
- * container's set of groups changes.
+ * container's set of groups changes. If an edit can't be used, the server keeps running with its previous settings.
  */
 @Component(
         service = {},
@@ -43,39 +49,69 @@ public final class EtcdComponent {
 
     private static final Logger LOG = PlainTextLogger.of(EtcdComponent.class);
 
-    private final EtcdServer server;
+    private final BundleContext context;
+    private final ConfigurationAdmin admin;
+    private final List<Group> groups;
+    private final ReplaceableServer port = new ReplaceableServer();
     private final GrpcLog grpcLog;
+    private final ManagedConfiguration configuration;
     private final ServiceRegistration<ProblemSource> problems;
+    private volatile Optional<EtcdServer> running = Optional.empty();
 
-    /** Starts the server and opens its port. If that fails, the {@code status} command reports the failure. */
+    /** Starts the server and opens its port, or reports why it can't. */
     @Activate
     public EtcdComponent(
             BundleContext context,
             @Reference ConfigurationAdmin admin,
-            Map<String, Object> configuration,
+            Map<String, Object> properties,
             @Reference(cardinality = ReferenceCardinality.AT_LEAST_ONE, policyOption = ReferencePolicyOption.GREEDY)
-                    List<OpenGroup> open)
-            throws IOException, InvalidSyntaxException {
-        Map<String, String> values = new HashMap<>(ConfigurationVersion.checkedSettings(context, configuration));
+                    List<OpenGroup> open) {
+        this.context = context;
+        this.admin = admin;
+        this.groups = open.stream().map(OpenGroup::group).toList();
+        this.grpcLog = GrpcLog.redirect(
+                text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
+        this.configuration = new ManagedConfiguration(
+                context, properties, this::apply, ManagedConfiguration.logTo(LOG));
+        this.problems = context.registerService(ProblemSource.class, this::problems, null);
+        configuration.apply();
+    }
+
+    /** Restarts the server with new settings, or reports why they are not used. */
+    @Modified
+    public void update(Map<String, Object> properties) {
+        configuration.update(properties);
+    }
+
+    private Optional<String> apply(Map<String, String> given) {
+        Map<String, String> values = new HashMap<>(given);
         String name = Objects.requireNonNullElse(values.remove("group"), "main");
         EtcdSettings settings =
                 EtcdSettings.of(values, Path.of(Objects.toString(context.getProperty("consort.home"), "")));
-        List<Group> groups = open.stream().map(OpenGroup::group).toList();
         Group group = groups.stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
                         EtcdSettings.PID + ": this node is not in group '" + name + "': set 'group' to one of "
                                 + groups.stream().map(Group::name).toList()));
-        this.server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::own);
-        this.grpcLog = GrpcLog.redirect(
-                text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
-        this.problems = context.registerService(ProblemSource.class, () -> problems(settings), null);
+        // A file of tokens that can't be used must not cost the running server its port.
+        settings.credentials().ifPresent(file -> TokenFile.read(file, EtcdSettings.PID, LOG::error));
+        port.apply(new ReplaceableServer.Version(given, settings.address(), () -> start(group, settings)));
+        return Optional.empty();
     }
 
-    private static List<Health.Problem> problems(EtcdSettings settings) {
-        return settings.tls().stream()
-                .flatMap(files -> files.conditions().stream())
+    private Closeable start(Group group, EtcdSettings settings) throws IOException {
+        EtcdServer server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::own);
+        running = Optional.of(server);
+        return () -> {
+            running = Optional.empty();
+            server.close();
+        };
+    }
+
+    private List<Health.Problem> problems() {
+        return running.stream()
+                .flatMap(server -> server.certificateConditions().stream())
                 .map(condition -> ProblemCode.valueOf(condition.kind().name())
                         .of(EtcdSettings.PID, "at the etcd port, " + condition.message()))
                 .toList();
@@ -83,9 +119,10 @@ public final class EtcdComponent {
 
     /** Stops the etcd server, which closes its client port. */
     @Deactivate
-    public void close() {
+    public void close() throws IOException {
+        configuration.close();
         problems.unregister();
-        server.close();
+        port.close();
         grpcLog.close();
     }
 }

@@ -1,5 +1,7 @@
 package org.consort.etcd;
 
+import java.util.List;
+import java.util.Optional;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
@@ -64,6 +66,7 @@ public final class EtcdServer implements AutoCloseable {
     private static final long FLUSH_MILLIS = 500;
 
     private final Group group;
+    private final Optional<TlsFiles> tls;
     private final Routes routes;
     private final PortSharing port;
     private final AtomicBoolean isClosing = new AtomicBoolean();
@@ -79,6 +82,7 @@ public final class EtcdServer implements AutoCloseable {
             throws IOException {
         this.group = store.group();
         this.threads = threads;
+        this.tls = settings.tls();
         settings.tls()
                 .ifPresent(files -> threads.loop()
                         .scheduleWithFixedDelay(
@@ -177,6 +181,10 @@ public final class EtcdServer implements AutoCloseable {
     /** Returns the port that this server listens on. */
     public int port() {
         return portNumber;
+    }
+
+    List<Group.Condition> certificateConditions() {
+        return tls.map(TlsFiles::conditions).orElse(List.of());
     }
 
     /**

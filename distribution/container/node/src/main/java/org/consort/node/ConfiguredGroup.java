@@ -100,7 +100,8 @@ final class ConfiguredGroup implements ServiceModuleRegistry.Watcher, GroupListe
     ConfiguredGroup(BundleContext bundles, NodeComponent node, Map<String, Object> properties) {
         this.bundles = bundles;
         this.node = node;
-        this.configuration = new ManagedConfiguration(bundles, properties, this::reconcile, NodeConfiguration::log);
+        this.configuration =
+                new ManagedConfiguration(bundles, properties, this::reconcile, ManagedConfiguration.logTo(LOG));
         node.modules().watch(this);
     }
 

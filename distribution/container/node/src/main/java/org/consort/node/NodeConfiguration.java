@@ -6,7 +6,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.consort.Health.Problem;
 import org.consort.NodeSettings;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ManagedConfiguration;
@@ -68,7 +67,7 @@ public final class NodeConfiguration {
     @Activate
     public NodeConfiguration(BundleContext bundles, Map<String, Object> properties) {
         this.bundles = bundles;
-        configuration = new ManagedConfiguration(bundles, properties, this::apply, NodeConfiguration::log);
+        configuration = new ManagedConfiguration(bundles, properties, this::apply, ManagedConfiguration.logTo(LOG));
         configuration.apply();
     }
 
@@ -103,14 +102,6 @@ public final class NodeConfiguration {
         }
         wanted.withdraw = bundles.registerService(Accepted.class, wanted, null)::unregister;
         return Optional.empty();
-    }
-
-    static void log(Problem report) {
-        if (report.isLasting()) {
-            LOG.error("CONSORT-H701 {}", report.message());
-        } else {
-            LOG.info("{}", report.message());
-        }
     }
 
     /**

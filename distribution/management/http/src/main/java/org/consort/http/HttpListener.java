@@ -3,8 +3,6 @@ package org.consort.http;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.util.Hashtable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.commands.Problem;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.ReplaceableServer;
 import org.eclipse.jetty.http.HttpException;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.server.HttpConfiguration;
@@ -82,7 +81,10 @@ final class HttpListener implements HttpConfiguration.Customizer {
      */
     void open() throws IOException {
         closeStartupServer();
-        refuseIfTaken(settings);
+        // Felix HTTP would only log that the port is taken.
+        ReplaceableServer.requireFree(settings.socketAddress());
+        // 'consort start' reads this line as soon as the server is up.
+        LOG.info("http=http://{}/v1/groups", settings.address());
         configurations.getConfiguration(PID, "?").update(new Hashtable<>(felix(settings)));
     }
 
@@ -135,19 +137,6 @@ final class HttpListener implements HttpConfiguration.Customizer {
             }
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException("invalid service filter", e);
-        }
-    }
-
-    /** Fails if the port is already in use. Felix HTTP would only log that error. */
-    private static void refuseIfTaken(HttpSettings settings) {
-        try (ServerSocket free = new ServerSocket()) {
-            free.setReuseAddress(true);
-            free.bind(new InetSocketAddress(settings.host(), settings.port()));
-        } catch (IOException e) {
-            throw new IllegalStateException(
-                    "org.consort.http: can't listen on " + settings.address() + ": " + e.getMessage()
-                            + ". Set another 'port' in org.consort.http.cfg",
-                    e);
         }
     }
 

@@ -1,13 +1,10 @@
 package org.consort.http;
 
-import java.util.Map;
-import org.consort.internal.PlainTextLogger;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.servlet.runtime.HttpServiceRuntime;
-import org.slf4j.Logger;
 
 /**
  * A component that is active while the server is listening. Until the server listens, the component is reported as
@@ -20,11 +17,7 @@ import org.slf4j.Logger;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class HttpReady {
 
-    private static final Logger LOG = PlainTextLogger.of(HttpReady.class);
-
     /** Called by Declarative Services when the server is available. */
     @Activate
-    public HttpReady(@Reference HttpServiceRuntime server, Map<String, Object> configuration) {
-        LOG.info("http=http://{}/v1/groups", HttpSettings.of(configuration).address());
-    }
+    public HttpReady(@Reference HttpServiceRuntime server) {}
 }

@@ -1,6 +1,7 @@
 package org.consort.http;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -90,6 +91,10 @@ record HttpSettings(
                         given.flag("events.always", false)));
         settings.refuseIfOpen();
         return settings;
+    }
+
+    InetSocketAddress socketAddress() {
+        return new InetSocketAddress(host, port);
     }
 
     /** Returns the host and port, formatted as in a URL. */

@@ -45,13 +45,22 @@ final class Server {
         this.listener = new HttpListener(bundles, configurations, felix, settings);
         this.connections = new ConnectionLimit(settings.bounds().connections());
         this.repair = new ConnectorRepair(broken -> ConnectorSetup.successor(broken, connections));
-        TokenFile tokens = TokenFile.read(
-                InitialToken.in(InitialToken.place(settings, bundles)),
-                "org.consort.http",
-                PlainTextLogger.of(Server.class)::error);
+        TokenFile tokens = tokens(settings, bundles);
         this.servlet = new ApiServlet(node, settings.bounds(), audit);
         this.filter = new AccessFilter(settings, tokens, audit, connections::admitted, servlet::roleFor);
         this.bundles = bundles;
+    }
+
+    /**
+     * Reads the file of tokens, which is created if it does not exist.
+     *
+     * @throws IllegalArgumentException if the file can't be used
+     */
+    static TokenFile tokens(HttpSettings settings, BundleContext bundles) {
+        return TokenFile.read(
+                InitialToken.in(InitialToken.place(settings, bundles)),
+                "org.consort.http",
+                PlainTextLogger.of(Server.class)::error);
     }
 
     /** Passes a group whose OSGi service has been registered to the API servlet. */
@@ -71,6 +80,18 @@ final class Server {
      * @throws IllegalStateException if the server can't listen at its address
      */
     void open() throws IOException {
+        try {
+            register();
+            listener.open();
+            repair.start();
+        } catch (IOException | RuntimeException | Error e) {
+            // Nobody calls close() now, and these services would take precedence over those of the next instance.
+            unregister();
+            throw e;
+        }
+    }
+
+    private void register() {
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
         registrations.add(bundles.registerService(
                 ConnectorFactory.class, new ConnectorSetup(connections, listener, repair), new Hashtable<>()));
@@ -85,15 +106,6 @@ final class Server {
                         "osgi.http.whiteboard.servlet.asyncSupported",
                         true))));
         registrations.add(bundles.registerService(ProblemSource.class, repair, new Hashtable<>()));
-        try {
-            listener.open();
-            repair.start();
-        } catch (IOException | RuntimeException e) {
-            // If activation fails, close() is never called, and the services registered here would take precedence over
-            // those of the next instance.
-            unregister();
-            throw e;
-        }
     }
 
     /** Closes the server, and then unregisters the services that the server used. */

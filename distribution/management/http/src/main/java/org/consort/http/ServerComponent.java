@@ -1,23 +1,20 @@
 package org.consort.http;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import org.consort.Health;
 import org.consort.commands.NodeServices;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ConfigurationVersion;
+import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.OpenGroup;
-import org.consort.internal.osgi.ProblemCode;
-import org.consort.internal.osgi.ProblemSource;
+import org.consort.internal.osgi.ReplaceableServer;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ManagedService;
 import org.osgi.service.component.annotations.Activate;
@@ -45,38 +42,29 @@ public final class ServerComponent {
 
     private static final Logger LOG = PlainTextLogger.of(ServerComponent.class);
 
-    private final BundleContext bundles;
     private final Function<HttpSettings, Server> servers;
-    private volatile List<Health.Problem> problems = List.of();
+    private final BundleContext bundles;
+    private final ReplaceableServer port = new ReplaceableServer();
+    private final ManagedConfiguration configuration;
 
     /** Guards the fields below. */
     private final Lock lock = new ReentrantLock();
 
     private final List<OpenGroup> groups = new ArrayList<>();
-    private HttpSettings settings;
-    private volatile Optional<Server> server = Optional.empty();
-    private Optional<ServiceRegistration<ProblemSource>> source = Optional.empty();
+    private Optional<Server> server = Optional.empty();
 
-    /**
-     * Reads the configuration.
-     *
-     * @throws IllegalArgumentException for an unknown or invalid setting, or if other machines could use the groups
-     *     without credentials
-     */
+    /** Creates the component, without opening the server. */
     @Activate
     public ServerComponent(
             BundleContext bundles,
             @Reference NodeServices node,
             @Reference ConfigurationAdmin configurations,
             @Reference(target = "(service.pid=org.apache.felix.http)") ManagedService felix,
-            Map<String, Object> configuration) {
+            Map<String, Object> properties) {
         this.bundles = bundles;
         this.servers = each -> new Server(bundles, node, configurations, felix, each);
-        this.settings = read(bundles, configuration);
-    }
-
-    private static HttpSettings read(BundleContext bundles, Map<String, Object> configuration) {
-        return HttpSettings.of(Map.copyOf(ConfigurationVersion.checkedSettings(bundles, configuration)));
+        this.configuration =
+                new ManagedConfiguration(bundles, properties, this::apply, ManagedConfiguration.logTo(LOG));
     }
 
     /** Lets the server offer a group. */
@@ -102,71 +90,64 @@ public final class ServerComponent {
         }
     }
 
-    /**
-     * Opens the server.
-     *
-     * @throws IllegalStateException if it can't listen at its address
-     */
+    /** Opens the server, or reports why it can't. */
     @Activate
-    public void open() throws IOException {
-        start(servers.apply(settings));
-        source = Optional.of(bundles.registerService(ProblemSource.class, () -> problems, new Hashtable<>()));
+    public void open() {
+        configuration.apply();
     }
 
     /** Restarts the server with new settings, or reports why they are not used. */
     @Modified
-    public void update(Map<String, Object> configuration) throws IOException {
-        try {
-            HttpSettings next = read(bundles, configuration);
-            // An edit that only takes back a mistake needs no restart.
-            if (problems.isEmpty() || server.isEmpty() || !next.equals(settings)) {
-                stop();
-                start(servers.apply(next));
-            }
-            settings = next;
-            problems = List.of();
-        } catch (IOException | RuntimeException e) {
-            String text = PID + ": the edit is not used, and the server keeps its previous settings until the file is"
-                    + " saved again: " + String.valueOf(e.getMessage()).replace(PID + ": ", "");
-            LOG.error("CONSORT-H701 {}", text);
-            problems = List.of(ProblemCode.CONFIGURATION_REJECTED.of(PID, text));
-            if (server.isEmpty()) {
-                start(servers.apply(settings));
-            }
-        }
+    public void update(Map<String, Object> properties) {
+        configuration.update(properties);
     }
 
     /** Closes the server. */
     @Deactivate
     public void close() throws IOException {
-        source.ifPresent(ServiceRegistration::unregister);
-        stop();
+        configuration.close();
+        port.close();
     }
 
-    private void start(Server next) throws IOException {
-        replace(Optional.of(next));
+    private Optional<String> apply(Map<String, String> given) {
+        HttpSettings settings = HttpSettings.of(Map.copyOf(given));
+        // A file of tokens that can't be used must not cost the running server its port.
+        Server.tokens(settings, bundles);
+        port.apply(new ReplaceableServer.Version(settings, settings.socketAddress(), () -> start(settings)));
+        return Optional.empty();
+    }
+
+    private Closeable start(HttpSettings settings) throws IOException {
+        Server next = servers.apply(settings);
+        Closeable closing = () -> {
+            offerGroupsTo(Optional.empty());
+            next.close();
+        };
         try {
+            offerGroupsTo(Optional.of(next));
             next.open();
-        } catch (IOException | RuntimeException e) {
-            replace(Optional.empty()).ifPresent(failed -> List.copyOf(groups).forEach(failed::removeGroup));
+            return closing;
+        } catch (IOException | RuntimeException | Error e) {
+            withdrawGroups();
             throw e;
         }
     }
 
-    private void stop() throws IOException {
-        Optional<Server> old = replace(Optional.empty());
-        if (old.isPresent()) {
-            old.get().close();
+    private void offerGroupsTo(Optional<Server> next) {
+        lock.lock();
+        try {
+            server = next;
+            next.ifPresent(added -> groups.forEach(added::addGroup));
+        } finally {
+            lock.unlock();
         }
     }
 
-    private Optional<Server> replace(Optional<Server> next) {
+    private void withdrawGroups() {
         lock.lock();
         try {
-            Optional<Server> old = server;
-            server = next;
-            next.ifPresent(added -> groups.forEach(added::addGroup));
-            return old;
+            server.ifPresent(failed -> groups.forEach(failed::removeGroup));
+            server = Optional.empty();
         } finally {
             lock.unlock();
         }

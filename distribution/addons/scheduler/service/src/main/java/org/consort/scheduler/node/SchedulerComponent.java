@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ConfigurationVersion;
+import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
 import org.consort.scheduler.Scheduler;
@@ -72,9 +72,9 @@ public final class SchedulerComponent
 
     private final BundleContext context;
     private final ConfigurationAdmin configurations;
+    private final ManagedConfiguration configuration;
     private volatile Capacity capacity = new Capacity(0, false, 1, 0);
     private volatile String group = "";
-    private volatile Optional<Problem> invalid = Optional.empty();
     private volatile Optional<Problem> refusal = Optional.empty();
     private volatile Optional<ServiceTracker<Group, Open>> groups = Optional.empty();
 
@@ -84,10 +84,12 @@ public final class SchedulerComponent
     /** Applies the configuration, and starts to wait for the group's service to be registered. */
     @Activate
     public SchedulerComponent(
-            BundleContext context, @Reference ConfigurationAdmin configurations, Map<String, Object> configuration) {
+            BundleContext context, @Reference ConfigurationAdmin configurations, Map<String, Object> properties) {
         this.context = context;
         this.configurations = configurations;
-        modified(configuration);
+        this.configuration =
+                new ManagedConfiguration(context, properties, this::apply, ManagedConfiguration.logTo(LOG));
+        configuration.apply();
     }
 
     /**
@@ -95,37 +97,51 @@ public final class SchedulerComponent
      * invalid configuration changes nothing, and the {@code status} command reports it.
      */
     @Modified
-    public void modified(Map<String, Object> configuration) {
-        Settings settings =
-                new Settings(PID, ConfigurationVersion.of(configuration).settings());
-        invalid = Optional.empty();
-        String named = settings.text("group", "");
-        try {
-            ConfigurationVersion.checkedSettings(context, configuration);
-            settings.allow(Capacity.KEYS);
-            capacity = Capacity.of(settings);
-            if (named.equals(group) && groups.filter(open -> open.size() > 0).isPresent()) {
-                groups.ifPresent(open -> open.getTracked()
-                        .values()
-                        .forEach(one -> one.scheduler().resize(capacity)));
-            } else {
-                close();
-                open(named);
-            }
-        } catch (IllegalArgumentException | InvalidSyntaxException e) {
-            invalid = refuse(named, e);
-        }
+    public void modified(Map<String, Object> properties) {
+        configuration.update(properties);
     }
 
-    private void open(String named) throws InvalidSyntaxException {
+    private Optional<String> apply(Map<String, String> given) {
+        Settings settings = new Settings(PID, given).allow(Capacity.KEYS);
+        Capacity next = Capacity.of(settings);
+        String named = settings.text("group", "");
         if (!named.matches("[A-Za-z0-9._-]+")) {
             throw new IllegalArgumentException("'group' must name the group whose jobs run on this node");
         }
+        Optional<Open> running = groups.map(ServiceTracker::getService).filter(any -> named.equals(group));
+        if (running.isPresent()) {
+            capacity = next;
+            running.get().scheduler().resize(next);
+        } else {
+            refuseIfConfigured(named);
+            stop();
+            capacity = next;
+            open(named);
+        }
+        return Optional.empty();
+    }
+
+    private void refuseIfConfigured(String named) {
+        try {
+            if (!context.getServiceReferences(Scheduler.class, "(" + GROUP + "=" + named + ")")
+                    .isEmpty()) {
+                throw new IllegalArgumentException("another file already configures this scheduler: remove this file");
+            }
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException("invalid service filter", e);
+        }
+    }
+
+    private void open(String named) {
         String filter = "(&(objectClass=" + Group.class.getName() + ")(" + GROUP + "=" + named + "))";
-        ServiceTracker<Group, Open> tracker = new ServiceTracker<>(context, context.createFilter(filter), this);
-        group = named;
-        groups = Optional.of(tracker);
-        tracker.open();
+        try {
+            ServiceTracker<Group, Open> tracker = new ServiceTracker<>(context, context.createFilter(filter), this);
+            group = named;
+            groups = Optional.of(tracker);
+            tracker.open();
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException("invalid service filter", e);
+        }
     }
 
     private static Optional<Problem> refuse(String group, Exception why) {
@@ -136,8 +152,11 @@ public final class SchedulerComponent
     @Override
     public List<Problem> problems() {
         Optional<Open> open = groups.map(ServiceTracker::getService);
-        return invalid
-                .or(() -> refusal)
+        if (groups.isEmpty()) {
+            // The configuration reports why it is not in effect.
+            return List.of();
+        }
+        return refusal
                 .or(() -> open.isEmpty()
                         ? describe(ProblemCode.COMPONENT_WAITING, group, "waits for the group")
                         : open.get()
@@ -159,10 +178,7 @@ public final class SchedulerComponent
     public @Nullable Open addingService(ServiceReference<Group> reference) {
         refusal = Optional.empty();
         try {
-            if (!context.getServiceReferences(Scheduler.class, "(" + GROUP + "=" + group + ")")
-                    .isEmpty()) {
-                throw new IllegalArgumentException("another file already configures this scheduler: remove this file");
-            }
+            refuseIfConfigured(group);
             String home = Objects.toString(context.getProperty("consort.home"), System.getProperty("user.dir"));
             Path data = Path.of(Objects.toString(context.getProperty("consort.data"), home + "/data"));
             GroupScheduler scheduler = new GroupScheduler(
@@ -177,7 +193,7 @@ public final class SchedulerComponent
                             register(Function.class, handOver, Map.of("consort.handover", "true")),
                             register(Supplier.class, unrepeatable, Map.of("consort.jobs", "unrepeatable")),
                             register(Supplier.class, ages, Map.of("consort.gauge", "job.checkpoint.age"))));
-        } catch (IOException | IllegalArgumentException | InvalidSyntaxException e) {
+        } catch (IOException | IllegalArgumentException e) {
             refusal = refuse(group, e);
             return null;
         }
@@ -235,6 +251,11 @@ public final class SchedulerComponent
     /** Closes the scheduler, which ends the jobs that run at this node. */
     @Deactivate
     public void close() {
+        configuration.close();
+        stop();
+    }
+
+    private void stop() {
         groups.ifPresent(ServiceTracker::close);
         groups = Optional.empty();
         refusal = Optional.empty();
