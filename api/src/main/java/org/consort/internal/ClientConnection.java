@@ -1,18 +1,19 @@
 package org.consort.internal;
 
+import java.io.BufferedReader;
+import java.io.FileReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -46,6 +47,22 @@ public record ClientConnection(InetSocketAddress server, InetSocketAddress clien
         return TABLES.stream().anyMatch(Files::isReadable);
     }
 
+    /** Whose process the client of a connection is. */
+    public enum Owner {
+        /** It runs as the same user as this process, or as root, and so could read the node's tokens anyway. */
+        OWN,
+        /** It runs as another user or on another machine, or this system never shows who it is. */
+        OTHER,
+        /** The table can't be read now, or the client has gone. This says nothing about the client. */
+        UNKNOWN
+    }
+
+    /** Reads the kernel's connection table. */
+    interface Table {
+        /** Passes each line to the consumer until that returns false. */
+        void scan(Predicate<String> lines) throws IOException;
+    }
+
     /**
      * Returns true if the client has closed the connection. Scans all connections of this machine, so avoid calling it
      * frequently.
@@ -53,60 +70,115 @@ public record ClientConnection(InetSocketAddress server, InetSocketAddress clien
     public boolean isClosed() {
         try {
             return isOwnerVisible()
-                    && find(
-                                    List.of(this),
-                                    each -> ends(each.server, each.client),
-                                    row -> row[STATE].equals(ESTABLISHED))
-                            .isEmpty();
+                    && find(ClientConnection::scan, List.of(reversed())).values().stream()
+                            .noneMatch(row -> row[STATE].equals(ESTABLISHED));
         } catch (IOException e) {
             return false;
         }
     }
 
-    /**
-     * Returns true if the client is on this machine and runs as the same user as this process, or as root. Such a
-     * client could read the node's tokens anyway. Scans all connections of this machine, so call it once for each
-     * connection.
-     */
-    public boolean isOwn() {
-        return !own(List.of(this)).isEmpty();
+    /** Returns who the client is. Scans all connections of this machine, so keep an answer that is not unknown. */
+    public Owner owner() {
+        return owners(List.of(this)).getOrDefault(this, Owner.UNKNOWN);
     }
 
-    /** Returns the connections that {@link #isOwn} is true for, with one scan. */
-    public static Set<ClientConnection> own(List<ClientConnection> connections) {
+    /** Returns the {@link #owner} of each connection, with one scan. */
+    public static Map<ClientConnection, Owner> owners(List<ClientConnection> connections) {
         try {
-            String self = String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-            // The kernel lists a socket that its process has closed with no inode, and with root as its owner.
-            return find(
-                    connections,
-                    each -> ends(each.client, each.server),
-                    row -> !row[INODE].equals("0") && (row[OWNER].equals(self) || row[OWNER].equals("0")));
-        } catch (IOException | UnsupportedOperationException e) {
-            return Set.of();
+            return isOwnerVisible()
+                    ? owners(
+                            ClientConnection::scan,
+                            String.valueOf(Files.getAttribute(Path.of("/proc/self"), "unix:uid")),
+                            connections)
+                    : all(connections, Owner.OTHER);
+        } catch (IOException e) {
+            return all(connections, Owner.UNKNOWN);
         }
     }
 
-    /** Returns the connections whose row in the kernel's connection table meets the condition. */
-    private static Set<ClientConnection> find(
-            List<ClientConnection> connections,
-            Function<ClientConnection, List<String>> ends,
-            Predicate<String[]> condition)
+    static Map<ClientConnection, Owner> owners(Table table, String self, List<ClientConnection> connections)
+            throws IOException {
+        Map<ClientConnection, String[]> rows = find(table, connections);
+        List<ClientConnection> missing =
+                connections.stream().filter(each -> !rows.containsKey(each)).toList();
+        if (!missing.isEmpty()) {
+            // The table is no snapshot: the kernel may skip a row if another socket closes between two reads. And only
+            // the server's row tells a client on another machine from one that has reset its connection.
+            rows.putAll(find(
+                    table,
+                    missing.stream()
+                            .flatMap(each -> Stream.of(each, each.reversed()))
+                            .toList()));
+        }
+        Map<ClientConnection, Owner> owners = new HashMap<>();
+        for (ClientConnection each : connections) {
+            String[] row = rows.get(each);
+            if (row == null) {
+                owners.put(each, rows.containsKey(each.reversed()) || isEmpty(table) ? Owner.OTHER : Owner.UNKNOWN);
+            } else if (isOrphan(row)) {
+                owners.put(each, Owner.UNKNOWN);
+            } else {
+                owners.put(each, row[OWNER].equals(self) || row[OWNER].equals("0") ? Owner.OWN : Owner.OTHER);
+            }
+        }
+        return owners;
+    }
+
+    private static Map<ClientConnection, Owner> all(List<ClientConnection> connections, Owner owner) {
+        Map<ClientConnection, Owner> owners = new HashMap<>();
+        connections.forEach(each -> owners.put(each, owner));
+        return owners;
+    }
+
+    /** The kernel lists a socket that its process has closed with no inode, and with root as its owner. */
+    private static boolean isOrphan(String[] row) {
+        return row[INODE].equals("0");
+    }
+
+    /** A system that only imitates Linux may list nothing, not even the server's own port. */
+    private static boolean isEmpty(Table table) throws IOException {
+        AtomicBoolean isEmpty = new AtomicBoolean(true);
+        table.scan(line -> {
+            isEmpty.set(!line.contains(": "));
+            return isEmpty.get();
+        });
+        return isEmpty.get();
+    }
+
+    private ClientConnection reversed() {
+        return new ClientConnection(client, server);
+    }
+
+    /** Returns the row of each client's socket, if the table has one. */
+    private static Map<ClientConnection, String[]> find(Table table, List<ClientConnection> connections)
             throws IOException {
         Map<String, ClientConnection> byEnds = new HashMap<>();
-        connections.forEach(each -> ends.apply(each).forEach(text -> byEnds.put(text, each)));
-        Set<ClientConnection> found = new HashSet<>();
+        connections.forEach(each -> ends(each.client, each.server).forEach(text -> byEnds.put(text, each)));
+        Map<ClientConnection, String[]> found = new HashMap<>();
+        table.scan(line -> {
+            ClientConnection connection = byEnds.get(endsIn(line));
+            if (connection != null) {
+                found.put(connection, SPACES.split(line.trim()));
+            }
+            return found.size() < connections.size();
+        });
+        return found;
+    }
+
+    private static void scan(Predicate<String> lines) throws IOException {
         for (Path table : TABLES) {
-            if (found.size() < connections.size() && Files.isReadable(table)) {
-                try (Stream<String> lines = Files.lines(table)) {
-                    lines.filter(line -> byEnds.containsKey(endsIn(line)) && condition.test(SPACES.split(line.trim())))
-                            .map(line -> byEnds.get(endsIn(line)))
-                            .distinct()
-                            .limit(connections.size() - found.size())
-                            .forEach(found::add);
+            if (Files.isReadable(table)) {
+                // Unlike a channel, this reader also works on a thread that has been interrupted.
+                try (BufferedReader in =
+                        new BufferedReader(new FileReader(table.toFile(), StandardCharsets.US_ASCII))) {
+                    for (String line = in.readLine(); line != null; line = in.readLine()) {
+                        if (!lines.test(line)) {
+                            return;
+                        }
+                    }
                 }
             }
         }
-        return found;
     }
 
     private static String endsIn(String line) {

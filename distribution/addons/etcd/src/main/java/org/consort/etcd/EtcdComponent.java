@@ -101,7 +101,7 @@ public final class EtcdComponent {
     }
 
     private Closeable start(Group group, EtcdSettings settings) throws IOException {
-        EtcdServer server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::own);
+        EtcdServer server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::owners);
         running = Optional.of(server);
         return () -> {
             running = Optional.empty();

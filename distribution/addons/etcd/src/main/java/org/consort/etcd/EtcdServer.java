@@ -140,7 +140,7 @@ public final class EtcdServer implements AutoCloseable {
                 group,
                 EtcdSettings.of(Map.copyOf(settings), Path.of("")),
                 CompletableFuture.completedFuture(group),
-                ClientConnection::own);
+                ClientConnection::owners);
     }
 
     /**

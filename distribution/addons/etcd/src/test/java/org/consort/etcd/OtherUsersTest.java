@@ -14,11 +14,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.consort.etcd.proto.EmptyRequest;
 import org.consort.etcd.proto.NameRequest;
+import org.consort.internal.ClientConnection.Owner;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -39,7 +40,7 @@ class OtherUsersTest {
                 CompletableFuture.completedFuture(0),
                 clients -> {
                     questions.addAndGet(clients.size());
-                    return Set.of();
+                    return clients.stream().collect(Collectors.toMap(each -> each, each -> Owner.OTHER));
                 });
     }
 

@@ -1,14 +1,16 @@
 package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.ClientConnection.Owner;
 import org.junit.jupiter.api.Test;
 
 class OwnerLookupTest {
@@ -20,7 +22,7 @@ class OwnerLookupTest {
         OwnerLookup lookup = new OwnerLookup(
                 connections -> {
                     asked.add(connections.size());
-                    return Set.of(from(2));
+                    return Map.of(from(1), Owner.OTHER, from(2), Owner.OWN, from(3), Owner.OTHER);
                 },
                 tasks::add);
 
@@ -33,6 +35,13 @@ class OwnerLookupTest {
         assertEquals(
                 List.of(false, true, false),
                 answers.stream().map(answer -> answer.getNow(null)).toList());
+    }
+
+    @Test
+    void client_whose_user_is_unknown_is_neither_trusted_nor_a_stranger() {
+        OwnerLookup lookup = new OwnerLookup(connections -> Map.of(from(1), Owner.UNKNOWN), Runnable::run);
+
+        assertTrue(lookup.isOwn(from(1)).isCompletedExceptionally());
     }
 
     private static ClientConnection from(int port) {

@@ -87,7 +87,9 @@ final class AccessFilter implements Preprocessor {
                 admitted.accept(asked);
             }
         } catch (Problem e) {
-            audit.denied(asked, e.response().status());
+            if (e.response().status() != Problem.UNAVAILABLE) {
+                audit.denied(asked, e.response().status());
+            }
             ProblemPage.send(e, asked, (HttpServletResponse) response);
             return;
         }

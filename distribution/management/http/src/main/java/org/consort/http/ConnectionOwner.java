@@ -2,26 +2,27 @@ package org.consort.http;
 
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.InetSocketAddress;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.consort.commands.Problem;
 import org.consort.internal.ClientConnection;
+import org.consort.internal.ClientConnection.Owner;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether the client of a connection runs as this node's user. The system is asked at most once for each
- * connection, and only if a request needs the answer.
+ * Tells whether the client of a connection runs as this node's user. The system is asked only if a request needs the
+ * answer, and not again once it has given one.
  */
 final class ConnectionOwner {
 
     private static final String ATTRIBUTE = ConnectionOwner.class.getName();
 
-    private final BooleanSupplier system;
-    private volatile @Nullable Boolean isOwn;
+    private final Supplier<Owner> system;
+    private volatile Owner owner = Owner.UNKNOWN;
 
-    ConnectionOwner(BooleanSupplier system) {
+    ConnectionOwner(Supplier<Owner> system) {
         this.system = system;
     }
 
@@ -34,8 +35,9 @@ final class ConnectionOwner {
             connection.setAttribute(
                     ATTRIBUTE,
                     new ConnectionOwner(() -> socket.getLocalSocketAddress() instanceof InetSocketAddress server
-                            && socket.getRemoteSocketAddress() instanceof InetSocketAddress client
-                            && new ClientConnection(server, client).isOwn()));
+                                    && socket.getRemoteSocketAddress() instanceof InetSocketAddress client
+                            ? new ClientConnection(server, client).owner()
+                            : Owner.UNKNOWN));
         }
         request.setAttribute(ATTRIBUTE, connection.getAttribute(ATTRIBUTE));
         return request;
@@ -44,6 +46,8 @@ final class ConnectionOwner {
     /**
      * Returns true if this node's user, or root, has sent the request. A proxy's user says nothing about the proxy's
      * clients, so a forwarded request never counts.
+     *
+     * @throws Problem with status 503 if the system can't tell at the moment
      */
     static boolean isOwn(HttpServletRequest request) {
         return request.getHeader("X-Forwarded-For") == null
@@ -53,11 +57,18 @@ final class ConnectionOwner {
     }
 
     private boolean isOwn() {
-        Boolean known = isOwn;
-        if (known == null) {
-            known = system.getAsBoolean();
-            isOwn = known;
+        Owner known = owner;
+        if (known == Owner.UNKNOWN) {
+            known = system.get();
+            if (known == Owner.UNKNOWN) {
+                throw new Problem(
+                                Problem.UNAVAILABLE,
+                                "rejected",
+                                "not executed: the system can't tell now which user the client runs as. Try again, or send a token")
+                        .later();
+            }
+            owner = known;
         }
-        return known;
+        return known == Owner.OWN;
     }
 }

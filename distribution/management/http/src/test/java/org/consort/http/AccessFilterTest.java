@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.consort.commands.Problem;
+import org.consort.internal.ClientConnection.Owner;
 import org.consort.internal.TokenFile;
 import org.consort.spi.access.Role;
 import org.junit.jupiter.api.Test;
@@ -47,7 +48,7 @@ class AccessFilterTest {
     private final AuditLog audit = new AuditLog();
 
     /** Tells the filter whether the client runs as this node's user. */
-    private ConnectionOwner owner = new ConnectionOwner(() -> true);
+    private ConnectionOwner owner = new ConnectionOwner(() -> Owner.OWN);
 
     /** The roles that the filter reports to the servlets. */
     private final List<String> roles = new ArrayList<>();
@@ -143,7 +144,7 @@ class AccessFilterTest {
     @Test
     void another_user_gets_only_health_and_metrics_without_a_token() throws Exception {
         AccessFilter filter = open(Map.of());
-        owner = new ConnectionOwner(() -> false);
+        owner = new ConnectionOwner(() -> Owner.OTHER);
 
         for (String path : List.of("/v1/groups", "/", "/console/app.js", "/own-page", "/metrics/../v1/groups")) {
             assertEquals(Problem.UNAUTHORIZED, ask(filter, "GET", Map.of("Host", "localhost", PATH, path)), path);
@@ -169,13 +170,26 @@ class AccessFilterTest {
     void system_is_asked_once_for_each_connection_and_only_for_requests_without_a_token() throws Exception {
         AccessFilter filter = open(Map.of());
         AtomicInteger questions = new AtomicInteger();
-        owner = new ConnectionOwner(() -> questions.incrementAndGet() > 0);
+        owner = new ConnectionOwner(() -> {
+            questions.incrementAndGet();
+            return Owner.OWN;
+        });
 
         assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "localhost", "Authorization", "Bearer " + TOKEN)));
         assertEquals(0, questions.get());
         assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "localhost")));
         assertEquals(PASSED, ask(filter, "PUT", Map.of("Host", "localhost")));
         assertEquals(1, questions.get());
+    }
+
+    @Test
+    void failed_lookup_of_the_user_neither_admits_nor_denies_and_is_not_kept() throws Exception {
+        AccessFilter filter = open(Map.of());
+        owner = new ConnectionOwner(List.of(Owner.UNKNOWN, Owner.OWN).iterator()::next);
+
+        assertEquals(Problem.UNAVAILABLE, ask(filter, "GET", Map.of("Host", "localhost")));
+        assertEquals(0, audit.getAsLong());
+        assertEquals(PASSED, ask(filter, "GET", Map.of("Host", "localhost")));
     }
 
     @Test
