@@ -100,27 +100,49 @@ final class ConnectorRepair implements ProblemSource {
             replacing.lock();
             try {
                 if (!isClosed && current.getServer().isStarted()) {
-                    replace(current);
+                    awaitWithInterrupts(
+                            Daemons.start(FullHeap.skipping(() -> replace(current)), "consort-http-restart"));
                 }
-            } catch (RuntimeException e) {
-                LOG.warn("the HTTP server can't be restarted, and tries again: {}", e.toString());
             } finally {
                 replacing.unlock();
             }
         }
     }
 
-    private void replace(ServerConnector broken) {
-        LOG.warn("the HTTP server is restarted, because it does not answer after a full heap");
-        LifeCycle.stop(broken);
-        broken.getServer().removeConnector(broken);
-        ServerConnector next = successor.apply(broken);
-        watch(next);
-        next.getServer().addConnector(next);
-        LifeCycle.start(next);
+    /**
+     * Jetty waits without a timeout for a selector that stops or starts, and another full heap can end that selector's
+     * thread. An interrupt ends the wait, and the next check tries again.
+     */
+    private void awaitWithInterrupts(Thread restart) {
+        boolean wasInterrupted = false;
+        while (restart.isAlive()) {
+            try {
+                restart.join(ANSWER_MILLIS);
+                restart.interrupt();
+            } catch (InterruptedException closing) {
+                wasInterrupted = true;
+            }
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
     }
 
-    private static boolean answers(ServerConnector connector) {
+    private void replace(ServerConnector broken) {
+        LOG.warn("the HTTP server is restarted, because it does not answer after a full heap");
+        try {
+            LifeCycle.stop(broken);
+            broken.getServer().removeConnector(broken);
+            ServerConnector next = successor.apply(broken);
+            watch(next);
+            next.getServer().addConnector(next);
+            LifeCycle.start(next);
+        } catch (RuntimeException e) {
+            LOG.warn("the HTTP server can't be restarted, and tries again: {}", e.toString());
+        }
+    }
+
+    private boolean answers(ServerConnector connector) {
         try (Socket socket = new Socket()) {
             InetAddress host = InetAddress.getByName(connector.getHost());
             socket.connect(

@@ -1,5 +1,6 @@
 package org.consort.http;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -10,11 +11,15 @@ import java.nio.channels.DatagramChannel;
 import java.nio.channels.SelectionKey;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.ServerConnector;
+import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.Invocable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -52,6 +57,51 @@ class ConnectorRepairTest {
         repair.check(connector());
 
         assertEquals(List.of(), repair.problems());
+    }
+
+    @Test
+    @Tag("full")
+    void repair_continues_if_the_selector_dies_while_the_connector_stops() throws Exception {
+        ServerConnector broken = connector();
+        // This listener runs after the one that looks for dead selectors.
+        broken.addEventListener(new LifeCycle.Listener() {
+            @Override
+            public void lifeCycleStopping(LifeCycle stopping) {
+                broken.removeEventListener(this);
+                assertDoesNotThrow(ConnectorRepairTest.this::endSelectorThread);
+            }
+        });
+        broken.close();
+
+        assertHeals(repair);
+    }
+
+    @Test
+    @Tag("full")
+    void repair_continues_if_the_new_selector_never_runs() {
+        AtomicBoolean isFirst = new AtomicBoolean(true);
+        connector().close();
+
+        assertHeals(new ConnectorRepair(broken -> {
+            if (!isFirst.getAndSet(false)) {
+                return ConnectorSetup.successor(broken, limit);
+            }
+            ServerConnector threadless =
+                    new ServerConnector(server, lost -> {}, null, null, 1, 1, new HttpConnectionFactory());
+            threadless.setHost(broken.getHost());
+            DeadSelectors.install(threadless);
+            return threadless;
+        }));
+    }
+
+    /** The first attempt hangs, the second one succeeds, and the third check gets an answer. */
+    private void assertHeals(ConnectorRepair tested) {
+        tested.check(connector());
+        assertFalse(connector().isStarted());
+        tested.check(connector());
+        tested.check(connector());
+
+        assertEquals(List.of(), tested.problems());
     }
 
     @Test
