@@ -89,18 +89,27 @@ final class AeronClient {
         return due == null ? 0 : due.invoke();
     }
 
-    /** Returns the reason why the connection to the driver was lost, or empty if the client works or is not open. */
-    Optional<String> lost() {
+    /** Returns true if the client is open, but has lost its connection to the driver. Needs no memory. */
+    boolean isLost() {
         Aeron open = aeron;
-        if (open == null) {
-            return Optional.empty();
-        }
+        return open != null
+                && (driver.generation() != generation
+                        || driver.hasFailed()
+                        || open.isClosed()
+                        || !Objects.requireNonNull(conductor).isRunning());
+    }
+
+    /** Returns true if Aeron has closed this client, because it or the driver was silent for too long. */
+    boolean hasTimedOut() {
+        Aeron open = aeron;
+        return open != null && open.isClosed();
+    }
+
+    String whyLost() {
         if (driver.generation() != generation) {
-            return Optional.of("the media driver was restarted");
+            return "the media driver was restarted";
         }
-        AgentInvoker due = Objects.requireNonNull(conductor);
-        boolean gone = open.isClosed() || !due.isRunning();
-        return gone ? Optional.of(lastError.isEmpty() ? "the media driver has stopped" : lastError) : Optional.empty();
+        return lastError.isEmpty() ? "the media driver has failed" : lastError;
     }
 
     int generation() {

@@ -3,9 +3,9 @@ package org.consort.aeron;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.YieldingIdleStrategy;
+import org.consort.internal.HeapSensor;
 import org.consort.internal.PlainTextLogger;
 import org.consort.links.NetworkErrors;
 import org.consort.links.nio.SelectorEventLoop;
@@ -32,6 +32,7 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
     private static final long CONTROL_POLL_NANOS = 100_000;
 
     private static final long REOPEN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long CALM_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long UNUSED_SLEEP_MILLIS = 500;
 
     /** The maximum time for which the event loop sleeps while it has channels to poll. */
@@ -57,13 +58,14 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
 
     private final TransportContext context;
     private final AeronClient client;
+    private final HeapSensor heap = new HeapSensor();
     private final List<Part> parts = new ArrayList<>();
     private List<AeronOutboundLink> bells = new ArrayList<>();
     private List<AeronOutboundLink> spareBells = new ArrayList<>();
     private long nowNanos = System.nanoTime();
     private long workedAtNanos = nowNanos;
     private long controlPollNanos = nowNanos;
-    private boolean reopening;
+    private long repairAtNanos = nowNanos;
 
     AeronLinkEventLoop(TransportContext context, String endpoint) {
         super(context);
@@ -115,15 +117,14 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
     }
 
     private int doWork() throws IOException {
-        int work = invokeDriver();
+        invokeDriver();
         sendBells();
         nowNanos = System.nanoTime();
-        work += client.doWork();
-        Optional<String> lost = client.lost();
-        if (lost.isPresent()) {
-            lose(lost.get());
+        int work = client.doWork();
+        if (client.isLost() || !client.isOpen() && !parts.isEmpty()) {
+            repair();
         }
-        for (int i = parts.size() - 1; i >= 0; i--) {
+        for (int i = parts.size() - 1; i >= 0 && !client.hasTimedOut(); i--) {
             work += parts.get(i).doWork(nowNanos);
         }
         work += runJobs();
@@ -138,17 +139,12 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
         return work;
     }
 
-    private int invokeDriver() {
+    /** The driver's work is not counted, because its own heartbeats would keep the loop from sleeping. */
+    private void invokeDriver() {
         int turns = 0;
-        try {
-            while (turns < DRIVER_CYCLES && context.driver().doWork() > 0) {
-                turns++;
-            }
-        } catch (IllegalStateException e) {
-            lose(NetworkErrors.describe(e));
+        while (turns < DRIVER_CYCLES && context.driver().doWork() > 0) {
+            turns++;
         }
-        // Do not count the driver's work. Its own heartbeats would otherwise keep the loop from sleeping.
-        return 0;
     }
 
     private void sendBells() {
@@ -164,33 +160,37 @@ final class AeronLinkEventLoop extends SelectorEventLoop {
         now.clear();
     }
 
+    /**
+     * Replaces a lost client, once the heap has had room for a while. Aeron tries only once to close its parts, so a
+     * driver that runs out of memory while it closes would keep the UDP port for good.
+     */
+    private void repair() {
+        if (heap.hasFilledAgain()) {
+            repairAtNanos = System.nanoTime() + CALM_NANOS;
+        }
+        if (nowNanos - repairAtNanos >= 0) {
+            if (client.isLost()) {
+                lose(client.whyLost());
+            }
+            reopen();
+        }
+    }
+
     private void lose(String why) {
         LOG.warn("CONSORT-A102 transport=aeron lost its media driver: {}", why);
         int generation = client.generation();
         parts.forEach(part -> part.driverLost(why));
         client.close();
         context.driver().renew(generation, why);
-        reopen();
     }
 
     private void reopen() {
-        if (reopening || client.isOpen()) {
-            return;
-        }
+        repairAtNanos = System.nanoTime() + REOPEN_NANOS;
         try {
             client.open();
         } catch (RuntimeException e) {
             context.clientWarnings()
                     .warn("the media driver cannot be reached: " + NetworkErrors.describe(e), "this node");
-        }
-        if (!client.isOpen()) {
-            reopening = true;
-            schedule(
-                    () -> {
-                        reopening = false;
-                        reopen();
-                    },
-                    REOPEN_NANOS);
         }
     }
 

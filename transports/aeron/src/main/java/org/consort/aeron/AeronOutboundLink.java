@@ -186,8 +186,15 @@ final class AeronOutboundLink extends SocketOutboundLink {
                 claim.commit();
             }
         }
-        queue.put(gatherer, gatherer.left());
-        gatherer.end();
+        try {
+            queue.put(gatherer, gatherer.left());
+        } catch (OutOfMemoryError e) {
+            // A part of the frame may already be in the stream, so no further frame can be sent on this link.
+            breakLink("no memory for outgoing data");
+            return Offer.UNREACHABLE;
+        } finally {
+            gatherer.end();
+        }
         return Offer.ACCEPTED;
     }
 

@@ -44,7 +44,7 @@ final class EmbeddedDriver implements AutoCloseable {
     private boolean closed;
 
     /** A driver that runs in this process. */
-    private record Running(MediaDriver driver, DriverDirectory directory) {}
+    private record Running(MediaDriver driver, DriverDirectory directory, AtomicBoolean hasFailed) {}
 
     /**
      * Starts the driver, unless it is an external one.
@@ -102,8 +102,8 @@ final class EmbeddedDriver implements AutoCloseable {
         try {
             MediaDriver driver = MediaDriver.launch(DriverContexts.embedded(settings, directory, counters));
             counters.driverStarts.increment();
-            return new Running(driver, directory);
-        } catch (RuntimeException | LinkageError e) {
+            return new Running(driver, directory, new AtomicBoolean());
+        } catch (RuntimeException | Error e) {
             directory.close();
             throw e;
         }
@@ -123,6 +123,11 @@ final class EmbeddedDriver implements AutoCloseable {
         return generation;
     }
 
+    /** The context of the running driver, for tests. */
+    MediaDriver.Context context() {
+        return Objects.requireNonNull(running).driver().context();
+    }
+
     /** Returns true if the event loops have to run the driver's duty cycle. */
     boolean isInvoked() {
         return settings.mode() == DriverMode.INVOKED;
@@ -131,10 +136,20 @@ final class EmbeddedDriver implements AutoCloseable {
     /** Returns true if clients can connect to the driver. An embedded driver that has failed is restarted first. */
     boolean isAvailable() {
         if (settings.mode() != DriverMode.EXTERNAL) {
+            int current = generation;
+            if (hasFailed()) {
+                renew(current, "it has failed");
+            }
             return running != null || restartIfFailed();
         }
         Path folder = Path.of(settings.directory());
         return CommonContext.isDriverActive(folder.toFile(), settings.silenceMillis(), text -> LOG.debug("{}", text));
+    }
+
+    /** Returns true if the embedded driver has stopped by itself, or has run out of memory. */
+    boolean hasFailed() {
+        Running now = running;
+        return now != null && now.hasFailed().get();
     }
 
     private synchronized boolean restartIfFailed() {
@@ -159,11 +174,17 @@ final class EmbeddedDriver implements AutoCloseable {
             }
             invokedAtNanos = System.nanoTime();
             AgentInvoker invoker = now.driver().sharedAgentInvoker();
-            int work = invoker.invoke();
-            if (!invoker.isRunning()) {
-                throw new IllegalStateException("the media driver has stopped");
+            try {
+                return invoker.invoke();
+            } catch (OutOfMemoryError e) {
+                // The driver would continue, but may have half opened an endpoint that all later links share.
+                now.hasFailed().set(true);
+                throw e;
+            } finally {
+                if (!invoker.isRunning()) {
+                    now.hasFailed().set(true);
+                }
             }
-            return work;
         } finally {
             invoking.set(false);
         }

@@ -48,7 +48,11 @@ final class SendQueue {
         start = 0;
         end = 0;
         if (memory.length > DEFAULT_BYTES) {
-            move(DEFAULT_BYTES);
+            try {
+                move(DEFAULT_BYTES);
+            } catch (OutOfMemoryError e) {
+                // The larger array will do, and the caller is in the middle of a message, or of closing its link.
+            }
         }
     }
 

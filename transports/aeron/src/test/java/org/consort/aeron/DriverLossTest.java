@@ -3,12 +3,18 @@ package org.consort.aeron;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.agrona.concurrent.BackoffIdleStrategy;
 import org.consort.MemberId;
 import org.consort.spi.Frame;
@@ -78,6 +84,37 @@ class DriverLossTest {
         assertEquals(0, atB.count("crashed"));
         left.close();
         right.close();
+    }
+
+    @Test
+    void driver_that_ran_out_of_memory_is_replaced_only_after_the_heap_has_had_room() throws Exception {
+        AeronTransport left = Nodes.open(Map.of());
+        AeronTransport right = Nodes.open(Map.of());
+        Channel a = linked(left, right);
+        AtomicLong fullNanos = new AtomicLong();
+
+        commandsOf(left.driver()).add(() -> {
+            fullNanos.set(System.nanoTime());
+            // The JVM clears its soft references, as for a full heap.
+            Arrays.fill(new long[64][Integer.MAX_VALUE - 8], null);
+        });
+
+        atA.until("down b#1");
+        assertTrue(System.nanoTime() - fullNanos.get() >= TimeUnit.MILLISECONDS.toNanos(500));
+        atA.until("up b#1", 2);
+        atB.until("inUp a#1", 2);
+        speak(a, 11);
+        assertEquals(2, left.statistics().number("driver.starts"));
+        left.close();
+        right.close();
+    }
+
+    /** Returns the tasks that the driver runs in its duty cycle. Aeron has no public way to add one. */
+    @SuppressWarnings("unchecked")
+    private static Queue<Runnable> commandsOf(EmbeddedDriver driver) throws ReflectiveOperationException {
+        Method queue = MediaDriver.Context.class.getDeclaredMethod("driverCommandQueue");
+        queue.setAccessible(true);
+        return (Queue<Runnable>) queue.invoke(driver.context());
     }
 
     @Test
