@@ -37,6 +37,7 @@ abstract class Call {
     private long sentBytes;
     private boolean isWaiting;
     private boolean isEnded;
+    private volatile boolean isAbandoned;
 
     /** Implements one call. An exception from any of its methods ends the call. */
     interface Handler<Q> {
@@ -271,12 +272,28 @@ abstract class Call {
     /** Runs a task unless the call has ended. If the task throws, the call ends with that error. */
     final void run(Runnable task) {
         try {
-            if (!isEnded) {
+            if (!isEnded && !isAbandoned) {
                 task.run();
             }
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | LinkageError e) {
+            // Closing may run out of memory.
+            abandon();
             close(EtcdError.statusOf(e));
+        } catch (OutOfMemoryError e) {
+            abandon();
         }
+    }
+
+    /**
+     * Stops a call that has lost a step, so that a watch sends nothing after a missing event. The periodic check then
+     * closes its connection. Needs no memory, and may be called from any thread.
+     */
+    final void abandon() {
+        isAbandoned = true;
+    }
+
+    final boolean isAbandoned() {
+        return isAbandoned;
     }
 
     /**

@@ -325,20 +325,28 @@ final class ClientWatch {
 
         @Override
         public void changed(long revision, List<RowEvent> events) {
-            if (queued.incrementAndGet() <= QUEUED_REVISIONS) {
-                post(() -> {
-                    queued.decrementAndGet();
-                    deliver(revision, events);
-                });
-            } else {
-                post(ClientWatch.this::suspend);
-                hasOverflowed = true;
+            try {
+                if (queued.incrementAndGet() <= QUEUED_REVISIONS) {
+                    post(() -> {
+                        queued.decrementAndGet();
+                        deliver(revision, events);
+                    });
+                } else {
+                    post(ClientWatch.this::suspend);
+                    hasOverflowed = true;
+                }
+            } catch (OutOfMemoryError e) {
+                call.abandon();
             }
         }
 
         @Override
         public void compacted(long after, long to) {
-            post(() -> skip(after, to));
+            try {
+                post(() -> skip(after, to));
+            } catch (OutOfMemoryError e) {
+                call.abandon();
+            }
         }
 
         private void post(Runnable task) {

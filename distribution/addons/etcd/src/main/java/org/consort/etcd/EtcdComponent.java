@@ -1,33 +1,32 @@
 package org.consort.etcd;
 
 import java.io.Closeable;
-import java.util.Optional;
-import org.consort.internal.TokenFile;
-import org.consort.internal.osgi.ManagedConfiguration;
-import org.consort.internal.osgi.ReplaceableServer;
-import org.osgi.service.component.annotations.Modified;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Health;
 import org.consort.internal.ClientConnection;
 import org.consort.internal.PlainTextLogger;
-import org.consort.internal.osgi.ConfigurationVersion;
+import org.consort.internal.TokenFile;
+import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
+import org.consort.internal.osgi.ReplaceableServer;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
@@ -71,8 +70,8 @@ public final class EtcdComponent {
         this.groups = open.stream().map(OpenGroup::group).toList();
         this.grpcLog = GrpcLog.redirect(
                 text -> LOG.warn("etcd front end: gRPC reports: {}. Further reports are dropped for a minute", text));
-        this.configuration = new ManagedConfiguration(
-                context, properties, this::apply, ManagedConfiguration.logTo(LOG));
+        this.configuration =
+                new ManagedConfiguration(context, properties, this::apply, ManagedConfiguration.logTo(LOG));
         this.problems = context.registerService(ProblemSource.class, this::problems, null);
         configuration.apply();
     }
@@ -101,7 +100,8 @@ public final class EtcdComponent {
     }
 
     private Closeable start(Group group, EtcdSettings settings) throws IOException {
-        EtcdServer server = EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::owners);
+        EtcdServer server =
+                EtcdServer.start(group, settings, DefaultStack.apply(group, admin), ClientConnection::owners);
         running = Optional.of(server);
         return () -> {
             running = Optional.empty();
@@ -110,11 +110,15 @@ public final class EtcdComponent {
     }
 
     private List<Health.Problem> problems() {
-        return running.stream()
-                .flatMap(server -> server.certificateConditions().stream())
+        Optional<EtcdServer> server = running;
+        Stream<Health.Problem> failure = server.flatMap(EtcdServer::failure).stream()
+                .map(why -> ProblemCode.COMPONENT_FAILED.of(
+                        EtcdSettings.PID, "the etcd front end has failed, because " + why + ": restart this node"));
+        Stream<Health.Problem> certificate = server.stream()
+                .flatMap(each -> each.certificateConditions().stream())
                 .map(condition -> ProblemCode.valueOf(condition.kind().name())
-                        .of(EtcdSettings.PID, "at the etcd port, " + condition.message()))
-                .toList();
+                        .of(EtcdSettings.PID, "at the etcd port, " + condition.message()));
+        return Stream.concat(failure, certificate).toList();
     }
 
     /** Stops the etcd server, which closes its client port. */

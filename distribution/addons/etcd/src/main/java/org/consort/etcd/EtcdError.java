@@ -116,6 +116,7 @@ enum EtcdError {
             // The request exceeds a limit of the database, such as the maximum key length.
             return Status.INVALID_ARGUMENT.withDescription("consort: " + cause.getMessage());
         }
+        BrokenClasses.check(cause);
         LOG.error("an etcd request failed unexpectedly; please report this", cause);
         return Status.INTERNAL.withDescription("consort: internal error; see the log of this node");
     }

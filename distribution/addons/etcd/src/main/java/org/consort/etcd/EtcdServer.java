@@ -1,7 +1,5 @@
 package org.consort.etcd;
 
-import java.util.List;
-import java.util.Optional;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
 import io.grpc.Server;
@@ -9,9 +7,12 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.Group;
@@ -75,6 +76,7 @@ public final class EtcdServer implements AutoCloseable {
     private final Server server;
     private final int portNumber;
     private final String url;
+    private final Future<?> checks;
     private String lastWarning = "";
     private int secondsWithoutMajority;
 
@@ -83,10 +85,6 @@ public final class EtcdServer implements AutoCloseable {
         this.group = store.group();
         this.threads = threads;
         this.tls = settings.tls();
-        settings.tls()
-                .ifPresent(files -> threads.loop()
-                        .scheduleWithFixedDelay(
-                                FullHeap.skipping(() -> files.reload(threads.readers())), 1, 1, TimeUnit.SECONDS));
         ClusterService cluster = new ClusterService(store, settings.isRestricted(), threads.readers());
         this.routes = new Routes(store, settings, cluster, threads);
         this.port = new PortSharing(
@@ -121,7 +119,7 @@ public final class EtcdServer implements AutoCloseable {
                 .start();
         this.portNumber = server.getPort();
         this.url = settings.url(portNumber);
-        threads.loop()
+        this.checks = threads.loop()
                 .scheduleWithFixedDelay(FullHeap.skipping(() -> tryCheck(store, cluster)), 0, 1, TimeUnit.SECONDS);
         LOG.info("group={} serves table '{}' to etcd clients at {}", group.name(), settings.table(), url);
         closeBeforeLeaving();
@@ -162,6 +160,9 @@ public final class EtcdServer implements AutoCloseable {
                     + settings.address().getPort() + ": "
                     + Objects.requireNonNullElse(e.getCause(), e).getMessage()
                     + ". Stop the program that has the port, or choose another one");
+        } catch (RuntimeException | Error e) {
+            threads.stop();
+            throw e;
         }
     }
 
@@ -181,6 +182,13 @@ public final class EtcdServer implements AutoCloseable {
     /** Returns the port that this server listens on. */
     public int port() {
         return portNumber;
+    }
+
+    /** Returns what has stopped working for good, if anything. May be called from any thread. */
+    Optional<String> failure() {
+        return checks.isDone() && !isClosing.get()
+                ? Optional.of("its periodic checks have ended")
+                : BrokenClasses.first().map(error -> "a class can't be used (" + error.getMessage() + ")");
     }
 
     List<Group.Condition> certificateConditions() {
@@ -208,8 +216,13 @@ public final class EtcdServer implements AutoCloseable {
 
     private void beginClosing() {
         if (!isClosing.getAndSet(true)) {
-            LOG.info("group={} closes its etcd port {}", group.name(), url);
-            new Thread(this::drain, "consort-etcd-close").start();
+            try {
+                LOG.info("group={} closes its etcd port {}", group.name(), url);
+                new Thread(this::drain, "consort-etcd-close").start();
+            } catch (OutOfMemoryError e) {
+                isClosing.set(false);
+                throw e;
+            }
         }
     }
 
@@ -254,6 +267,8 @@ public final class EtcdServer implements AutoCloseable {
             return;
         }
         port.resumeAccepting();
+        routes.closeAbandoned();
+        tls.ifPresent(files -> files.reload(threads.readers()));
         routes.checkLeader();
         routes.closeSlowReaders();
         cluster.announce(url);

@@ -38,6 +38,7 @@ final class GrpcLog extends Handler {
 
     @Override
     public void publish(LogRecord record) {
+        BrokenClasses.check(record.getThrown());
         long now = System.nanoTime();
         long due = dueNanos.get();
         if (now - due >= 0 && dueNanos.compareAndSet(due, now + PAUSE_NANOS)) {

@@ -216,7 +216,9 @@ final class JsonCall extends Call {
     }
 
     private void chunk(String json) {
-        writeChunk(bytes(json));
+        if (writeChunk(bytes(json)).cause() != null) {
+            abandon();
+        }
     }
 
     @Override

@@ -204,6 +204,7 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        BrokenClasses.check(cause);
         LOG.debug("closing the connection of {}", context.channel().remoteAddress(), cause);
         context.close();
     }

@@ -319,6 +319,7 @@ final class PortSharing extends ChannelInboundHandlerAdapter {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            BrokenClasses.check(cause);
             if (cause.getCause() instanceof SSLException refused) {
                 warn("the TLS handshake with " + context.channel().remoteAddress() + " failed ("
                         + refused.getClass().getSimpleName()

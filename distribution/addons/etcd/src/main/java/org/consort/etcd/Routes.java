@@ -179,6 +179,11 @@ final class Routes {
         }
     }
 
+    /** Closes the connections of {@linkplain Call#abandon abandoned} calls. Called once a second. */
+    void closeAbandoned() {
+        calls().filter(Call::isAbandoned).forEach(Call::disconnect);
+    }
+
     /**
      * Closes the connections that read large responses too slowly, and wakes a watch that waits for memory. Called once
      * a second.

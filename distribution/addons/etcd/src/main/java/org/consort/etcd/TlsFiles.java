@@ -123,7 +123,12 @@ final class TlsFiles {
      */
     void reload(Executor executor) {
         if (!isReloading.getAndSet(true)) {
-            executor.execute(this::reloadNow);
+            try {
+                executor.execute(this::reloadNow);
+            } catch (OutOfMemoryError e) {
+                isReloading.set(false);
+                throw e;
+            }
         }
     }
 
