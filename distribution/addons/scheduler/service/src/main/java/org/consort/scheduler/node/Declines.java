@@ -66,6 +66,12 @@ final class Declines {
         context.disk().problem().ifPresent(why -> reasons.put(OfferTable.PAUSED, why));
     }
 
+    /** Drops the checks that have not ended, because a full heap may have swallowed their results. */
+    void forgetChecks() {
+        checks.clear();
+        hanging.clear();
+    }
+
     /** Returns true if this member currently declines to run the given job. */
     boolean declines(JobSpec spec, Needs needs) {
         String key = needs.key();

@@ -31,6 +31,7 @@ final class GroupScheduler implements AutoCloseable {
     private static final long SWEEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final JobSlot.Context context;
+    private final Duties duties;
     private final JobRunner runner;
     private final SchedulerApi api;
     private final List<Registration> registrations;
@@ -67,11 +68,12 @@ final class GroupScheduler implements AutoCloseable {
                 new CheckpointReplicator(group, table, store),
                 Executors.newCachedThreadPool(task -> Daemons.create(task, "consort-job-attempt")));
         context.folders().deleteTemporaryFiles();
-        runner = new JobRunner(context, capacity);
+        duties = new Duties(context.workers());
+        runner = new JobRunner(context, capacity, duties);
         api = new SchedulerApi(context, runner);
         resize(capacity);
-        context.workers().execute(this::sweep);
-        context.workers().execute(context.disk()::run);
+        duties.start("the removal of old folders", this::sweep);
+        duties.start("the watch of the disk", context.disk()::run);
         registrations = List.of(
                 group.subject(RemoteShellServer.SUBJECT).registerReceiver(runner::receive),
                 table.watch(runner),
@@ -116,7 +118,8 @@ final class GroupScheduler implements AutoCloseable {
 
     /** Returns the reason why this node runs no jobs although it has slots, if any. */
     Optional<String> refusal() {
-        return runner.refusal()
+        return duties.failure()
+                .or(runner::refusal)
                 .or(() -> context.containment().refusal().filter(why -> hasSlots))
                 .or(() -> context.disk().problem().map(why -> "its jobs are paused, because " + why));
     }

@@ -33,6 +33,7 @@ import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
 import org.consort.internal.FullHeap;
+import org.consort.internal.HeapSensor;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.Timers;
 import org.consort.scheduler.Job;
@@ -78,6 +79,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final JobProgress progress;
     private final RemoteShellServer shell;
     private final Timers timers;
+    private final Duties duties;
+    private final HeapSensor heap = new HeapSensor();
 
     /** Runs tasks on the thread of the timers. A task that runs out of memory is repeated before the next one. */
     private final Executor thread;
@@ -109,11 +112,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private long activeNanos = System.nanoTime();
     private long inViewNanos = System.nanoTime();
     private volatile boolean refused;
+    private boolean mayHaveLostReplies;
 
     /** This member's offer that is currently being written to the table, if any. */
     private Optional<Offer> offering = Optional.empty();
 
-    JobRunner(JobSlot.Context context, Capacity capacity) throws IOException {
+    JobRunner(JobSlot.Context context, Capacity capacity, Duties duties) throws IOException {
+        this.duties = duties;
         this.unreported = new HashSet<>(context.folders().jobs());
         this.context = context;
         this.group = context.group();
@@ -286,6 +291,29 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         } catch (RuntimeException e) {
             // It is safe to log and continue: the next check tries again, and the jobs are stored in the table.
             LOG.error("group={} the scheduler failed to process its jobs", group.name(), e);
+        } catch (LinkageError e) {
+            duties.failed("the check of the jobs", e);
+        }
+    }
+
+    /**
+     * Reads the table again after a full heap, which may have swallowed any event or reply. A job that this member has
+     * asked for, but not begun, is treated as one whose request had an unknown outcome.
+     */
+    private void recoverFromFullHeap() {
+        mayHaveLostReplies |= heap.hasFilledAgain();
+        if (mayHaveLostReplies) {
+            board.replaceAll(table.known());
+            asked.clear();
+            offering = Optional.empty();
+            declines.forgetChecks();
+            for (JobSlot slot : slots.values()) {
+                if (!slot.hasBegun()) {
+                    unanswered.put(slot.job().id(), slot.job().attempt().orElseThrow());
+                    slots.remove(slot.job().id());
+                }
+            }
+            mayHaveLostReplies = false;
         }
     }
 
@@ -321,6 +349,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     nowNanos - activeNanos);
         }
         if (isIn) {
+            recoverFromFullHeap();
             refuseIfUnprotected(group.admin().security().isProtected());
             View view = group.view();
             slots.entrySet().removeIf(taken -> isOver(taken.getKey(), taken.getValue()));

@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicLong;
 import org.consort.Group;
 import org.consort.NotExecutedException;
+import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.scheduler.Job;
 import org.consort.scheduler.JobOutput;
@@ -24,6 +25,7 @@ import org.consort.scheduler.process.Containment;
 import org.consort.scheduler.process.ExitStatus;
 import org.consort.spi.Blocking;
 import org.consort.spi.MalformedException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -69,6 +71,10 @@ final class JobSlot {
     private volatile Job job;
     private volatile boolean hasBegun;
 
+    // Only the worker uses these two fields.
+    private boolean isStarting;
+    private @Nullable Throwable failure;
+
     JobSlot(Job requested, Context context) {
         this.job = requested;
         this.context = context;
@@ -84,24 +90,29 @@ final class JobSlot {
      */
     CompletableFuture<AttemptResult> begin(long token) {
         job = JobLifecycle.written(job, token);
-        hasBegun = true;
+        Runnable givingUp = FullHeap.retrying(this::giveUp);
         context.workers().execute(() -> {
             try {
                 result.complete(run());
-            } catch (InterruptedException | RuntimeException e) {
-                if (e instanceof RuntimeException) {
-                    LOG.error("job={} can't be watched, and is killed", job.id(), e);
-                }
-                kill("its scheduler has failed (" + e + ")");
-                running().ifPresent(command -> Blocking.join(command.ended()));
-                Stop first = Blocking.join(stop);
-                result.complete(known.orElse(
-                        process.isDone()
-                                ? AttemptResult.of(first.cause(), first.why())
-                                : AttemptResult.of(Cause.DECLINED, first.why())));
+            } catch (InterruptedException | RuntimeException | Error e) {
+                failure = e;
+                givingUp.run();
             }
         });
+        // Set last, because there may be no memory for a worker.
+        hasBegun = true;
         return result;
+    }
+
+    private void giveUp() {
+        if (!(failure instanceof InterruptedException)) {
+            LOG.error("job={} can't be watched, and is killed", job.id(), failure);
+        }
+        kill("its scheduler has failed (" + failure + ")");
+        running().ifPresent(command -> Blocking.join(command.ended()));
+        Stop first = Blocking.join(stop);
+        boolean mayHaveRun = process.isDone() || isStarting && failure instanceof Error;
+        result.complete(known.orElse(AttemptResult.of(mayHaveRun ? first.cause() : Cause.DECLINED, first.why())));
     }
 
     private AttemptResult run() throws InterruptedException {
@@ -121,6 +132,7 @@ final class JobSlot {
                 throw new CancellationException();
             }
             Path directory = context.folders().directory(job).path();
+            isStarting = true;
             process.complete(CommandProcess.start(
                     job, new Invocation(job.spec().command(), variables, directory, scratch), launcher));
             return finish(files, follow(files, ranks));

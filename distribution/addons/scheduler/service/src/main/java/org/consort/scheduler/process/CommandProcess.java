@@ -1,6 +1,5 @@
 package org.consort.scheduler.process;
 
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -65,6 +64,7 @@ public final class CommandProcess {
     public record Invocation(List<String> command, Map<String, String> variables, Path directory, Path scratch) {}
 
     private final Process guard;
+    private final GuardReplies replies;
     private final boolean hasNamespaces;
     private final Invocation invocation;
     private final Path workingDirectory;
@@ -93,6 +93,7 @@ public final class CommandProcess {
 
     private CommandProcess(JobSpec spec, Invocation invocation, Containment.Launcher launcher, Process guard) {
         this.guard = guard;
+        this.replies = new GuardReplies(guard.getInputStream());
         this.hasNamespaces = launcher.hasNamespaces();
         this.invocation = invocation;
         this.workingDirectory = spec.directory().map(Path::of).orElse(invocation.directory());
@@ -118,7 +119,16 @@ public final class CommandProcess {
                         startScript(job, invocation, launcher),
                         invocation.command())
                 .start();
-        CommandProcess run = new CommandProcess(job.spec(), invocation, launcher, guard);
+        try {
+            return supervise(new CommandProcess(job.spec(), invocation, launcher, guard), job.spec());
+        } catch (Error e) {
+            // Nobody would watch the command. The guard kills it when its input ends.
+            guard.getOutputStream().close();
+            throw e;
+        }
+    }
+
+    private static CommandProcess supervise(CommandProcess run, JobSpec spec) throws IOException {
         Thread reader = Daemons.start(run::readOutput, "consort-job-output");
         Daemons.start(FullHeap.retrying(run::readReplies), "consort-job-guard");
         if (!run.hasStarted(START_TIMEOUT)) {
@@ -129,8 +139,13 @@ public final class CommandProcess {
             throw new IOException("it can't start the command: "
                     + run.tail.output(MESSAGE_BYTES).text().lines().findFirst().orElse("its guard does not answer"));
         }
-        job.spec().limits().time().ifPresent(run::limit);
-        Daemons.start(FullHeap.retrying(() -> run.watch(reader)), "consort-job");
+        long startedNanos = System.nanoTime();
+        Daemons.start(
+                FullHeap.retrying(() -> {
+                    spec.limits().time().ifPresent(time -> run.limit(time, startedNanos));
+                    run.watch(reader);
+                }),
+                "consort-job");
         return run;
     }
 
@@ -167,11 +182,12 @@ public final class CommandProcess {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 
-    private void limit(Duration time) {
-        end.copy().orTimeout(time.toMillis(), TimeUnit.MILLISECONDS).exceptionally(timeout -> {
+    /** Waits for the time limit on the caller's thread, because the JDK's timer loses a task if the heap is full. */
+    private void limit(Duration time, long startedNanos) {
+        if (!Blocking.awaitUninterruptibly(
+                end, TimeUnit.NANOSECONDS.convert(time) - (System.nanoTime() - startedNanos))) {
             end("killed at its time limit of " + time.toMillis() / 1000.0 + " s", GRACE);
-            return "";
-        });
+        }
     }
 
     /** Returns a future that completes, on a separate thread, when the command and all its processes have ended. */
@@ -441,12 +457,13 @@ public final class CommandProcess {
 
     private void readReplies() {
         int code = KILLED;
-        try (BufferedReader in = guard.inputReader()) {
-            started.complete("started".equals(in.readLine()));
-            String line = in.readLine();
-            if (line != null && line.matches("exit \\d{1,3}")) {
+        try {
+            started.complete("started".equals(replies.line(0)));
+            String line = replies.line(1);
+            if (line.matches("exit \\d{1,3}")) {
                 code = Integer.parseInt(line.substring("exit ".length()));
             }
+            guard.getInputStream().close();
         } catch (IOException e) {
             started.complete(false);
         }
