@@ -4,7 +4,10 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import org.consort.Delivery;
@@ -39,6 +42,7 @@ final class Checkpoints {
 
     static final long CAPTURE_SECONDS = 10;
 
+    private static final long PROBE_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final int REASON_CHARS = 200;
     private static final String NO_ROOM = "the memory budget has no room for the state: give all members more memory";
@@ -65,6 +69,14 @@ final class Checkpoints {
 
     /** The checkpoints that this member is writing, by type. Not replicated. */
     private final Map<String, Upload> uploads = new TreeMap<>();
+
+    /** The types whose handler at this member has returned its state since the last failed attempt. Not replicated. */
+    private final Set<String> recovered = ConcurrentHashMap.newKeySet();
+
+    /** The last {@linkplain #probe probe} of each type. Not replicated. */
+    private final Map<String, Probe> probes = new TreeMap<>();
+
+    private record Probe(long startNanos, CompletableFuture<?> end) {}
 
     private boolean hasAlarm;
 
@@ -99,10 +111,12 @@ final class Checkpoints {
         if (!isFull) {
             return Optional.empty();
         }
-        return Optional.of(Responses.notExecuted(
-                Outcome.Reason.BUSY,
-                "change type '" + type + "' waits for a checkpoint of its handler's state: try again later"
-                        + (progress.failure().isEmpty() ? "" : ". The last attempt failed at " + progress.failure())));
+        return Optional.of(Responses.notExecuted(Outcome.Reason.BUSY, waitsForCheckpoint(type, progress.failure())));
+    }
+
+    private static String waitsForCheckpoint(String type, String failure) {
+        return "change type '" + type + "' waits for a checkpoint of its handler's state: try again later"
+                + (failure.isEmpty() ? "" : ". The last attempt failed at " + failure);
     }
 
     void committed(CommittedChange change) {
@@ -123,19 +137,61 @@ final class Checkpoints {
      * Returns why this member does not submit a change, if the memory budget is full. It always submits a change that
      * leads to a checkpoint, which then removes as much as the change adds. May be called on any thread.
      */
-    Optional<String> refusal(String type, int argumentBytes) {
+    Optional<Refusal> refusal(String type, int argumentBytes) {
         if (heapBytes + (long) CHANGE_FACTOR * argumentBytes <= limitBytes()) {
             return Optional.empty();
         }
         Optional<CheckpointProgress> progress = Optional.ofNullable(types.get(type));
-        if (progress.filter(each -> each.failure().endsWith(NO_ROOM)).isPresent()) {
-            return Optional.of("change type '" + type + "' can't write a checkpoint, because " + NO_ROOM);
+        String failure = progress.map(CheckpointProgress::failure).orElse("");
+        if (!failure.isEmpty() && !recovered.contains(type)) {
+            context.execute(() -> probe(type));
+            return Optional.of(
+                    failure.endsWith(NO_ROOM)
+                            ? new Refusal(
+                                    Outcome.Reason.TOO_LARGE,
+                                    "change type '" + type + "' can't write a checkpoint, because " + NO_ROOM)
+                            : new Refusal(Outcome.Reason.BUSY, waitsForCheckpoint(type, failure)));
         }
         long replacedBytes = progress.map(CheckpointProgress::sinceAttemptBytes).orElse(0L);
         return argumentBytes <= Math.max(replacedBytes, sizes.intervalBytes() / Math.max(1, types.size()))
                 ? Optional.empty()
-                : Optional.of("the memory budget has no room for a change of " + argumentBytes
-                        + " bytes: use smaller changes or fewer types, or give all members more memory");
+                : Optional.of(new Refusal(
+                        Outcome.Reason.TOO_LARGE,
+                        "the memory budget has no room for a change of " + argumentBytes
+                                + " bytes: use smaller changes or fewer types, or give all members more memory"));
+    }
+
+    record Refusal(Outcome.Reason reason, String detail) {}
+
+    /**
+     * Finds out whether this member's handler could write a checkpoint now. Only a change in the log begins an attempt,
+     * so without this a type whose changes are refused would never recover.
+     */
+    private void probe(String type) {
+        Probe last = probes.get(type);
+        if (last != null && (!last.end().isDone() || context.nanoTime() - last.startNanos() < PROBE_NANOS)) {
+            return;
+        }
+        Optional<RegisteredHandler> handler = handlers.attached(type);
+        CompletableFuture<?> end = capture(type)
+                .handle((state, failure) -> Optional.ofNullable(failure))
+                .thenAccept(failure -> context.execute(() -> failure.ifPresentOrElse(
+                        cause -> handler.ifPresent(failed -> handlers.checkpointFailed(failed, whyNoState(cause))),
+                        () -> recovered.add(type))));
+        probes.put(type, new Probe(context.nanoTime(), end));
+    }
+
+    private CompletableFuture<byte[]> capture(String type) {
+        return handlers.capture(type, Math.min(Limits.STATE_BYTES, roomBytes(type)));
+    }
+
+    private static String whyNoState(Throwable failure) {
+        if (failure instanceof HandlerRegistry.StateTooLargeException large) {
+            return large.bytes > Limits.STATE_BYTES
+                    ? "the state has " + large.bytes + " bytes; the limit is " + Limits.STATE_BYTES
+                    : NO_ROOM;
+        }
+        return "the handler can't return its state: " + failure;
     }
 
     private long limitBytes() {
@@ -202,6 +258,7 @@ final class Checkpoints {
 
     private void fail(String type, MemberId writer, String why) {
         uploads.remove(type);
+        recovered.remove(type);
         progress(type).end("member " + writer.name() + ": " + why);
         measure();
     }
@@ -227,6 +284,7 @@ final class Checkpoints {
 
     void adopt(Map<String, CheckpointProgress> saved) {
         uploads.clear();
+        recovered.clear();
         types.clear();
         types.putAll(saved);
         measure();
@@ -268,16 +326,10 @@ final class Checkpoints {
             setAlarm();
             // If an earlier step of the handler has failed, this member is ejected before the capture completes. The
             // host then refuses the chunks.
-            handlers.capture(type, Math.min(Limits.STATE_BYTES, roomBytes(type)))
+            capture(type)
                     .whenComplete((bytes, failure) -> unlessEnded(() -> {
-                        if (failure instanceof HandlerRegistry.StateTooLargeException large) {
-                            handlerFailed(
-                                    large.bytes > Limits.STATE_BYTES
-                                            ? "the state has " + large.bytes + " bytes; the limit is "
-                                                    + Limits.STATE_BYTES
-                                            : NO_ROOM);
-                        } else if (failure != null) {
-                            handlerFailed("the handler can't return its state: " + failure);
+                        if (failure != null) {
+                            handlerFailed(whyNoState(failure));
                         } else if (bytes.length > roomBytes(type)) {
                             // Checkpoints of other types have taken the room meanwhile.
                             handlerFailed(NO_ROOM);

@@ -92,9 +92,10 @@ final class ControlApi implements Control {
         if (at.isEmpty()) {
             return notYet();
         }
-        Optional<String> refusal = at.get().refusal(type, change.argument().remaining());
+        Optional<Checkpoints.Refusal> refusal =
+                at.get().refusal(type, change.argument().remaining());
         if (refusal.isPresent()) {
-            return rejected(Outcome.Reason.TOO_LARGE, refusal.get());
+            return rejected(refusal.get().reason(), refusal.get().detail());
         }
         if (!(handler.get() instanceof ChangeHandler voted)) {
             MemberId self = at.get().self();

@@ -89,7 +89,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     }
 
     /** See {@link Checkpoints#refusal}. */
-    Optional<String> refusal(String type, int argumentBytes) {
+    Optional<Checkpoints.Refusal> refusal(String type, int argumentBytes) {
         return checkpoints.refusal(type, argumentBytes);
     }
 

@@ -74,6 +74,33 @@ class CheckpointsTest {
     }
 
     @Test
+    void failing_snapshot_stops_changes_at_the_memory_budget_until_the_handler_works_again() {
+        TestMember b = log.get("b");
+        for (TestMember each : List.of(a, b)) {
+            // The share for state is 3,072 bytes, which six changes fill.
+            each.heapBytes = 8192;
+            each.handler(Recorder.LINES).snapshotFails = true;
+        }
+        commit(a, Recorder.LINES, 6);
+
+        for (TestMember each : List.of(a, b, b)) {
+            Outcome.NotExecuted<?> refusal = assertInstanceOf(Outcome.NotExecuted.class, submit(each, Recorder.LINES));
+            assertEquals(Outcome.Reason.BUSY, refusal.reason());
+            assertTrue(refusal.detail().matches(".*member a.*planted"), refusal.detail());
+            assertTrue(
+                    each.conditions().toString().matches(".*MODEL_DEGRADED.*planted.*"), each.conditions()::toString);
+        }
+        assertEquals(1, b.loggedFailures().size(), "snapshots within one second");
+
+        b.handler(Recorder.LINES).snapshotFails = false;
+        b.advanceClocks(Duration.ofSeconds(1));
+        assertInstanceOf(Outcome.NotExecuted.class, submit(b, Recorder.LINES));
+        commit(b, Recorder.LINES, 20);
+        assertEquals(Map.of(), b.conditions());
+        assertSurvives(Recorder.LINES);
+    }
+
+    @Test
     void degraded_condition_of_a_failed_checkpoint_is_cleared_when_the_handler_is_closed() {
         a.handler(Recorder.LINES).snapshotFails = true;
         commit(a, Recorder.LINES, 10);

@@ -15,7 +15,9 @@ import org.consort.Registration;
 import org.consort.Statistics;
 import org.consort.control.Control;
 import org.consort.control.Handler;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.ThreadRole;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.testkit.abstraction.ModelNode;
 import org.consort.testkit.abstraction.StubGroup;
 
@@ -30,6 +32,7 @@ final class TestMember extends ModelNode<ControlStateMachine> {
     private final Node node;
     int position;
     int messageLimitBytes = Integer.MAX_VALUE;
+    long heapBytes = MemoryShare.NOMINAL_HEAP_BYTES;
 
     /** True once this member has applied a view that contains it. */
     boolean entered;
@@ -40,6 +43,16 @@ final class TestMember extends ModelNode<ControlStateMachine> {
         this.node = node;
 
         this.handlers = node.handlers;
+    }
+
+    @Override
+    public MemoryBudget memory() {
+        return new MemoryBudget() {
+            @Override
+            public long heapBytes() {
+                return heapBytes;
+            }
+        };
     }
 
     /** The state that a node keeps across its incarnations. */
