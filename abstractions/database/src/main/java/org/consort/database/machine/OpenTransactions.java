@@ -9,9 +9,8 @@ import org.consort.spi.MemoryShare;
 import org.consort.spi.model.StateMachineContext;
 
 /**
- * Keeps this node's interactive transactions within the memory budget. One share limits their number. The share for
- * outgoing messages limits the writes of the bodies that have returned, and whose commits have no outcome yet.
- * Thread-safe.
+ * Keeps this node's interactive transactions within the memory budget. Two shares limit their number. A third limits
+ * the writes of the bodies that have returned, and whose commits have no outcome yet. Thread-safe.
  */
 final class OpenTransactions {
 
@@ -22,9 +21,6 @@ final class OpenTransactions {
 
     /** A commit has its writes in the recorder, in the transaction and in the log entry. */
     private static final int COPIES = 3;
-
-    /** A transaction that waits for its locks has no snapshot and no recorder yet. */
-    private static final int LOCKING_PER_OPTIMISTIC = 4;
 
     private final AtomicLong optimistic = new AtomicLong();
 
@@ -43,9 +39,8 @@ final class OpenTransactions {
     /** Counts a transaction until its future completes. Returns false if there is no room. */
     boolean admit(StateMachineContext context, boolean takesLocks, CompletableFuture<?> end) {
         AtomicLong open = takesLocks ? locking : optimistic;
-        long limit = (takesLocks ? LOCKING_PER_OPTIMISTIC : 1)
-                * Math.max(
-                        MIN_OPEN, MemoryShare.TRANSACTIONS.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
+        MemoryShare share = takesLocks ? MemoryShare.LOCKING_TRANSACTIONS : MemoryShare.TRANSACTIONS;
+        long limit = Math.max(MIN_OPEN, share.of(context.memory().groupBytes()) / TRANSACTION_BYTES);
         if (open.incrementAndGet() > limit) {
             open.decrementAndGet();
             return false;
@@ -111,6 +106,6 @@ final class OpenTransactions {
     }
 
     private static long limitBytes(StateMachineContext context) {
-        return MemoryShare.OUTGOING.of(context.memory().groupBytes());
+        return MemoryShare.TRANSACTION_WRITES.of(context.memory().groupBytes());
     }
 }

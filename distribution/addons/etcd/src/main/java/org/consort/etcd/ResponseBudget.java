@@ -44,9 +44,9 @@ final class ResponseBudget {
 
     private record Waiting(long bytes, Runnable then) {}
 
-    ResponseBudget(long limitBytes) {
+    ResponseBudget(long limitBytes, long eventBytes) {
         this.halfBytes = limitBytes / 2;
-        this.events = new EventBudget(halfBytes / 2);
+        this.events = new EventBudget(eventBytes);
     }
 
     EventBudget events() {

@@ -38,6 +38,7 @@ import org.consort.etcd.proto.UserAddRequest;
 import org.consort.etcd.proto.UserGrantRoleRequest;
 import org.consort.etcd.proto.UserRevokeRoleRequest;
 import org.consort.etcd.proto.WatchRequest;
+import org.consort.spi.MemoryShare;
 
 /**
  * Defines the methods of etcd's API, and applies the rules that are common to all calls: limits, timeouts, and the
@@ -76,7 +77,7 @@ final class Routes {
     Routes(Store store, EtcdSettings settings, ClusterService cluster, Threads threads) {
         this.store = store;
         this.metrics = new MetricsPage(store, settings.tls());
-        long bytes = Math.min(settings.limits().bufferBytes(), shareOfHeap(2));
+        long bytes = Math.min(settings.limits().bufferBytes(), MemoryShare.FRONT_END_REQUESTS.ofHeap());
         this.limit = new CallLimit("the clients", MAX_CALLS, bytes, client -> EtcdError.TOO_MANY_REQUESTS);
         this.anonymousLimit = new CallLimit(
                 "clients without permissions",
@@ -84,7 +85,9 @@ final class Routes {
                 bytes / ANONYMOUS_FRACTION,
                 this::refusal);
         // Use only part of the buffer limit, because the chunks of responses also count towards that limit.
-        this.responses = new ResponseBudget(Math.min(settings.limits().bufferBytes() / 3 * 2, shareOfHeap(4)));
+        this.responses = new ResponseBudget(
+                Math.min(settings.limits().bufferBytes() / 3 * 2, MemoryShare.FRONT_END_RESPONSES.ofHeap()),
+                Math.min(settings.limits().bufferBytes() / 6, MemoryShare.FRONT_END_EVENTS.ofHeap()));
         addKv(new KvService(store, settings.limits().operations(), threads.readers(), responses));
         AtomicInteger watches = new AtomicInteger();
         add(
@@ -99,11 +102,6 @@ final class Routes {
         AuthService auth = new AuthService(store, threads.hasher());
         addAuth(auth);
         addRoles(auth);
-    }
-
-    /** Returns the given number of 64ths of the maximum heap size. See {@code docs/operations/memory-budget.md}. */
-    private static long shareOfHeap(int sixtyFourths) {
-        return Runtime.getRuntime().maxMemory() / 64 * sixtyFourths;
     }
 
     MetricsPage metrics() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Each half of the budget has 100 bytes. The clients never read. */
 class ResponseBudgetTest {
 
-    private final ResponseBudget budget = new ResponseBudget(200);
+    private final ResponseBudget budget = new ResponseBudget(200, 50);
     private final List<Call> admitted = new ArrayList<>();
     private final EmbeddedChannel one = connection(1);
     private final EmbeddedChannel other = connection(2);

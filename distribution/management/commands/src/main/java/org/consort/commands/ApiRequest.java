@@ -18,6 +18,7 @@ import org.consort.SecurityLevel;
 import org.consort.StackChangeResult;
 import org.consort.VersionLevel;
 import org.consort.VoterId;
+import org.consort.spi.MemoryShare;
 import org.consort.spi.access.Role;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,7 @@ public final class ApiRequest {
     /** The memory for the parsed JSON of all requests: see {@code docs/operations/memory-budget.md}. */
     @Provisional
     public static int parsedLimitBytes() {
-        return (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
+        return (int) Math.min(Integer.MAX_VALUE, MemoryShare.HTTP_JSON.ofHeap());
     }
 
     /** The services of this node. */

@@ -5,6 +5,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.consort.Provisional;
 import org.consort.Receipt;
+import org.consort.spi.MemoryShare;
 
 /**
  * The response to a request.
@@ -21,7 +22,7 @@ public record ApiResponse(int status, String type, Object content, Map<String, S
     /** Returns the memory for the bodies of all responses together: see {@code docs/operations/memory-budget.md}. */
     @Provisional
     public static int limitBytes() {
-        return (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 16);
+        return (int) Math.min(Integer.MAX_VALUE, MemoryShare.HTTP_RESPONSES.ofHeap());
     }
 
     /** A successful response. */

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.commands.ApiRequest;
 import org.consort.commands.ApiResponse;
+import org.consort.spi.MemoryShare;
 
 /**
  * Tracks all requests that the server is processing. Limits the memory for their bodies, and lets the requests finish
@@ -24,7 +25,8 @@ final class Exchanges {
     private static final String PARSED = "org.consort.http.parsed";
 
     /** The memory pool for all request bodies, with one permit per byte. */
-    final Semaphore requestMemory = memory(2);
+    final Semaphore requestMemory =
+            new Semaphore((int) Math.min(Integer.MAX_VALUE, MemoryShare.HTTP_REQUESTS.ofHeap()));
 
     /**
      * The memory pool for all response bodies. It is separate from the pool for requests, so that incomplete requests
@@ -39,12 +41,6 @@ final class Exchanges {
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
     private volatile boolean isOverdue;
-
-    /** Returns a memory pool whose size is a fraction of the heap: see {@code docs/operations/memory-budget.md}. */
-    private static Semaphore memory(int sixtyFourths) {
-        return new Semaphore(
-                (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / 64 * sixtyFourths));
-    }
 
     /** Begins an exchange. The exchange has no timeout, because the code that produces the response applies its own. */
     Exchange begin(HttpServletRequest request, HttpServletResponse response) {

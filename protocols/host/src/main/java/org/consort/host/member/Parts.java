@@ -220,7 +220,10 @@ final class Parts {
         reporter = new StatusReporter(context, state, logs, orderingWatchdog, this::stallAdvice);
 
         submissions.timed(context::now, groupContext.counters().latencies()::add);
-        submissions.budget(groupContext.memory()::messageBytes, groupContext.memory()::outgoingBytes);
+        submissions.budget(
+                groupContext.memory()::messageBytes,
+                groupContext.memory()::outgoingBytes,
+                groupContext.memory()::futuresBytes);
         subscribe();
     }
 

@@ -117,7 +117,7 @@ final class StateSender {
         this.throttle = new JoinThrottle(bounds.throttleMinBytes(), nowNanos);
         this.windowBytes = bounds.transferWindow().bytes(context.memory());
         long tailBytes = Math.min(
-                TAIL_MEMORY_BYTES, MemoryShare.TRANSFER_TAIL.of(context.memory().bytes()));
+                TAIL_MEMORY_BYTES, MemoryShare.TRANSFER.of(context.memory().bytes()));
         LogTail tail = new LogTail(
                 context::execute,
                 new LogTail.Overflow(

@@ -323,7 +323,7 @@ public record HostSettings(
                 new Limit(MemoryShare.CALLBACKS, 64 * KIB, 16 * MIB)
                         .unlessSet(settings, "callback.limit.bytes", 1024 * MIB),
                 settings.number("transfer.tail.limit.bytes", 4096 * MIB, MIB, 1024 * 1024 * MIB),
-                new Limit(MemoryShare.TRANSFER_WINDOW, MIN_WINDOW_BYTES, 16 * MIB)
+                new Limit(MemoryShare.TRANSFER, MIN_WINDOW_BYTES, 16 * MIB)
                         .unlessSet(settings, "transfer.window.bytes", MAX_WINDOW_BYTES),
                 settings.number("transfer.throttle.min.bytes", 256 * KIB, 16 * KIB, 1024 * 1024 * MIB),
                 new Limit(MemoryShare.RECENT_LOG, 0, 256 * MIB)

@@ -133,6 +133,11 @@ public final class NodeMemory {
             return outgoingBytes;
         }
 
+        /** Returns how much memory the futures of this member's small submissions may take. */
+        public long futuresBytes() {
+            return MemoryShare.FUTURES.of(bytes());
+        }
+
         /**
          * Returns true if this group has open snapshots, and there is no memory left for the old state that they have
          * to retain.

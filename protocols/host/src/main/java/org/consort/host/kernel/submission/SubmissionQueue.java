@@ -68,6 +68,7 @@ public final class SubmissionQueue {
     private @Nullable Slab takenLast;
     private LongSupplier messageBudget = () -> Long.MAX_VALUE;
     private LongSupplier largeBudget = () -> Long.MAX_VALUE;
+    private LongSupplier futuresBudget = () -> Long.MAX_VALUE;
     private LongSupplier clock = () -> 0;
     private LongConsumer delivered = nanos -> {};
 
@@ -111,8 +112,10 @@ public final class SubmissionQueue {
      *
      * @param eachBytes the size limit for one message
      * @param allBytes the memory limit for all such messages together; a single message may exceed it
+     * @param futuresBytes the memory limit for the futures of smaller submissions
      */
-    public void budget(LongSupplier eachBytes, LongSupplier allBytes) {
+    public void budget(LongSupplier eachBytes, LongSupplier allBytes, LongSupplier futuresBytes) {
+        this.futuresBudget = futuresBytes;
         this.messageBudget = eachBytes;
         this.largeBudget = allBytes;
     }
@@ -294,7 +297,7 @@ public final class SubmissionQueue {
         long pending = builder.outcomes.span() / (future instanceof Submission.OfOutcome ? 2 : 1);
         return pending >= MIN_PENDING
                 && future.kind() == Entries.MESSAGE
-                && pending >= largeBudget.getAsLong() / FUTURES_BYTES;
+                && pending >= futuresBudget.getAsLong() / 2 / FUTURES_BYTES;
     }
 
     /** Sets the size of the blocks that the protocol wants now. */

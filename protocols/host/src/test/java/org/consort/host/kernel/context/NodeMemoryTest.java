@@ -21,13 +21,11 @@ class NodeMemoryTest {
     private static final long HEAP = 256 * MIB;
 
     @Test
-    void memory_shares_leave_enough_heap_for_the_client_facing_servers() {
-        long serversBytes = HEAP / 64 * 12;
-
+    void all_shares_together_are_smaller_than_the_heap() {
         assertTrue(Arrays.stream(MemoryShare.values())
                         .mapToLong(share -> share.of(HEAP))
                         .sum()
-                < HEAP - serversBytes);
+                < HEAP);
     }
 
     @Test
