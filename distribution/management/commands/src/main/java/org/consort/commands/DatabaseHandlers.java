@@ -1,8 +1,7 @@
 package org.consort.commands;
 
-import java.nio.charset.StandardCharsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -191,19 +190,13 @@ final class DatabaseHandlers {
         Map<String, Object> facts = new LinkedHashMap<>();
         putKey(facts, row.key());
         facts.put("revision", row.revision());
-        StoredBytes value = StoredBytes.of(row.value());
-        facts.put(value.field(), value);
+        Json.putStoredBytes(facts, row.value());
         return facts;
     }
 
     /** Adds a key: as {@code key} if it is valid UTF-8, else as {@code keyBase64}. */
     static void putKey(Map<String, Object> facts, Key key) {
-        byte[] bytes = key.bytes();
-        String text = new String(bytes, StandardCharsets.UTF_8);
-        if (java.util.Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
-            facts.put("key", text);
-        } else {
-            facts.put("keyBase64", Base64.getEncoder().encodeToString(bytes));
-        }
+        StoredBytes bytes = StoredBytes.of(ByteBuffer.wrap(key.bytes()));
+        facts.put(bytes.isText() ? "key" : "keyBase64", bytes.asString());
     }
 }

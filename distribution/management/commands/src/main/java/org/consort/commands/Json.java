@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,10 +14,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +42,8 @@ public final class Json {
                     .maxNameLength(LONGEST_NAME)
                     .build())
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            .disable(StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
             .build();
 
     private static final JsonFactory LENIENT = JsonFactory.builder()
@@ -58,7 +58,7 @@ public final class Json {
     /** Writes a value as UTF-8 JSON. Values of types that JSON does not have are written as strings. */
     public static byte[] write(Object value) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
-        write(value, out);
+        writeInMemory(value, out);
         return out.toByteArray();
     }
 
@@ -70,25 +70,25 @@ public final class Json {
     @Provisional
     public static Optional<byte[]> write(Object value, IntPredicate hasRoom) {
         Prefix small = new Prefix(SMALL_BYTES, 256);
-        write(value, small);
+        writeInMemory(value, small);
         if (small.length > Integer.MAX_VALUE || !hasRoom.test((int) small.length)) {
             return Optional.empty();
         } else if (small.length <= SMALL_BYTES) {
             return Optional.of(small.toByteArray());
         }
         Prefix whole = new Prefix((int) small.length, (int) small.length);
-        write(value, whole);
+        writeInMemory(value, whole);
         return Optional.of(whole.buffer());
     }
 
     /** Returns the length of a value's JSON text, in bytes. */
     static long length(Object value) {
         Prefix none = new Prefix(0, 0);
-        write(value, none);
+        writeInMemory(value, none);
         return none.length;
     }
 
-    /** Counts all bytes, and keeps them as long as they are within a limit. Jackson writes only arrays. */
+    /** Counts all bytes, and keeps them as long as they are within a limit. Only arrays are written to it. */
     private static final class Prefix extends ByteArrayOutputStream {
         private final int limit;
         private long length;
@@ -112,9 +112,17 @@ public final class Json {
         }
     }
 
-    private static void write(Object value, OutputStream out) {
+    /** Like {@link #write(Object)}, but to a stream, which is neither flushed nor closed. */
+    @Provisional
+    public static void writeTo(Object value, OutputStream out) throws IOException {
         try (JsonGenerator generator = FACTORY.createGenerator(out)) {
             write(value, generator);
+        }
+    }
+
+    private static void writeInMemory(Object value, ByteArrayOutputStream out) {
+        try {
+            writeTo(value, out);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot happen with an in-memory stream", e);
         }
@@ -135,7 +143,7 @@ public final class Json {
             }
             out.writeEndArray();
         } else if (value instanceof StoredBytes bytes) {
-            bytes.write(out);
+            writeStored(bytes, out);
         } else if (value instanceof Boolean flag) {
             out.writeBoolean(flag);
         } else if (value instanceof Double || value instanceof Float) {
@@ -149,6 +157,19 @@ public final class Json {
         } else {
             out.writeString(value.toString());
         }
+    }
+
+    /** Bytes that would only be counted are not encoded, because their length is known. */
+    private static void writeStored(StoredBytes bytes, JsonGenerator out) throws IOException {
+        out.writeRawValue("\"");
+        out.flush();
+        OutputStream target = (OutputStream) out.getOutputTarget();
+        if (target instanceof Prefix prefix && prefix.length + bytes.jsonBytes() > prefix.limit) {
+            prefix.length += bytes.jsonBytes();
+        } else {
+            bytes.write(target);
+        }
+        out.writeRaw('"');
     }
 
     /** JSON has no notation for NaN and infinity, so they are written as strings. */
@@ -287,18 +308,14 @@ public final class Json {
      * Adds bytes to a JSON object, as the field {@code text} if they are valid UTF-8 and otherwise as {@code base64}.
      */
     public static void putBytes(Map<String, Object> facts, ByteBuffer bytes) {
-        try {
-            facts.put(
-                    "text",
-                    StandardCharsets.UTF_8
-                            .newDecoder()
-                            .decode(bytes.duplicate())
-                            .toString());
-        } catch (CharacterCodingException e) {
-            // The bytes are not valid UTF-8, so encode them as base64.
-            facts.put(
-                    "base64",
-                    new String(Base64.getEncoder().encode(bytes.duplicate()).array(), StandardCharsets.US_ASCII));
-        }
+        StoredBytes stored = StoredBytes.of(bytes);
+        facts.put(stored.field(), stored.asString());
+    }
+
+    /** Like {@link #putBytes}, but the bytes are encoded only while the object is written. They must never change. */
+    @Provisional
+    public static void putStoredBytes(Map<String, Object> facts, ByteBuffer bytes) {
+        StoredBytes stored = StoredBytes.of(bytes);
+        facts.put(stored.field(), stored);
     }
 }

@@ -5,11 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.ByteBuffer;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class JsonOutputTest {
@@ -17,7 +19,14 @@ class JsonOutputTest {
     @Test
     void stored_bytes_read_like_bytes_that_were_encoded_at_once() {
         byte[] cutOff = {'a', (byte) 0xc3};
+        byte[] ascii = new byte[128];
+        IntStream.range(0, ascii.length).forEach(each -> ascii[each] = (byte) each);
+        byte[] lateError = new byte[50_000];
+        lateError[49_999] = -1;
         for (byte[] bytes : List.of(
+                ascii,
+                lateError,
+                "a".repeat(7_000).getBytes(UTF_8),
                 new byte[0],
                 new byte[50_000],
                 "\"\u00e4\ud83d\ude00".repeat(9_000).getBytes(UTF_8),
@@ -31,6 +40,11 @@ class JsonOutputTest {
                     .orElseThrow();
 
             assertArrayEquals(Json.write(content), text);
+            assertEquals(
+                    bytes == cutOff || bytes == lateError
+                            ? Map.of("base64", Base64.getEncoder().encodeToString(bytes))
+                            : Map.of("text", new String(bytes, UTF_8)),
+                    atOnce);
             assertEquals(atOnce, Json.parse(new String(text, UTF_8)));
         }
     }

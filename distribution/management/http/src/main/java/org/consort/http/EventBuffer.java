@@ -25,6 +25,7 @@ import org.consort.commands.GroupJson;
 import org.consort.commands.Json;
 import org.consort.control.Control;
 import org.consort.control.HistoryHead;
+import org.consort.spi.MemoryShare;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,9 +34,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventBuffer implements GroupListener {
 
-    static final int MOST_BYTES = 16 << 20;
+    static final int MOST_BYTES = (int) Math.min(16 << 20, MemoryShare.HTTP_EVENTS.ofHeap());
     static final int EVENT_BYTES = 256;
     private static final int MOST_TIMELINES = 1024;
+
+    /** A slow reader keeps its batch in memory after the buffer has dropped those events. */
+    private static final int BATCH_BYTES = 128 << 10;
 
     private final Group group;
     private final ReentrantLock lock = new ReentrantLock();
@@ -120,7 +124,7 @@ final class EventBuffer implements GroupListener {
         facts.put("sender", message.sender().name());
         facts.put("level", message.level());
         facts.put("sha256", sha256(message.payload()));
-        Json.putBytes(facts, message.payload());
+        Json.putStoredBytes(facts, message.payload());
         return facts;
     }
 
@@ -333,10 +337,12 @@ final class EventBuffer implements GroupListener {
                 return Optional.empty();
             }
             List<GroupEvent> batch = new ArrayList<>();
+            long batchBytes = 0;
             for (GroupEvent event : events.tailMap(position).values()) {
-                if (batch.size() == most) {
+                if (batch.size() == most || batchBytes >= BATCH_BYTES) {
                     break;
                 }
+                batchBytes += event.bytes();
                 batch.add(event);
             }
             return Optional.of(batch);

@@ -97,14 +97,13 @@ final class EventStream {
 
     private void write(GroupEvent event) throws IOException {
         ServletOutputStream out = response.getOutputStream();
-        byte[] json = Json.write(event.content());
         if (sentEvents) {
             out.write(("id: " + events.id(event.at()) + "\nevent: " + event.type() + "\ndata: ")
                     .getBytes(StandardCharsets.US_ASCII));
-            out.write(json);
+            Json.writeTo(event.content(), out);
             out.write('\n');
         } else {
-            out.write(json);
+            Json.writeTo(event.content(), out);
         }
         out.write('\n');
     }

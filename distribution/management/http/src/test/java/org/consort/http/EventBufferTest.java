@@ -16,6 +16,7 @@ import org.consort.Message;
 import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
+import org.consort.commands.Json;
 import org.consort.control.Control;
 import org.consort.control.History;
 import org.consort.control.HistoryHead;
@@ -78,7 +79,7 @@ class EventBufferTest {
                 .toList();
         assertEquals(1, news.size());
         Map<String, Object> six = news.get(0).content();
-        assertEquals("six", six.get("text"));
+        assertEquals("six", Json.readObject(Json.write(six)).get("text"));
         assertEquals("id-6", six.get("id"));
         assertEquals(sha256("six"), six.get("sha256"));
     }
@@ -111,7 +112,8 @@ class EventBufferTest {
         for (int i = 1; i <= 5; i++) {
             deliver(i, large);
         }
-        assertEquals(2, read(events.first()).size());
+        assertEquals(2, events.end() - events.first());
+        assertEquals(1, read(events.first()).size(), "the events that a slow reader keeps in memory");
     }
 
     @Test
