@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -213,14 +214,16 @@ class DirectMessagesTest {
                     await(cluster.group("b").to(cluster.group("a").self()).ask(bytes("?"), TIMEOUT)));
         }
 
-        @Test
-        void slow_receiver_causes_busy_at_the_sender_but_does_not_block_the_log() {
+        @ParameterizedTest
+        @CsvSource({"8192, 8", "128, 4"})
+        void slow_receiver_causes_busy_at_the_sender_but_does_not_block_the_log(long heapMib, int windowMib) {
+            cluster.heapBytes = heapMib * MIB;
             cluster.startAll("a", "b");
             List<Integer> seen = new ArrayList<>();
             receiveAt("b", message -> seen.add(message.payload().getInt()));
             cluster.jvm("b").hold("callbacks");
             List<CompletableFuture<Void>> sent = new ArrayList<>();
-            for (int i = 0; i < 8; i++) {
+            for (int i = 0; i < windowMib; i++) {
                 sent.add(fromAToB().send(ByteBuffer.allocate(MIB).putInt(0, i)));
             }
             cluster.submit("a", "the log continues");
@@ -228,8 +231,8 @@ class DirectMessagesTest {
             assertNotExecuted(Reason.BUSY, await(fromAToB().send(bytes("more"))));
             assertTrue(sent.stream().noneMatch(CompletableFuture::isDone));
             cluster.jvm("b").release("callbacks");
-            assertTrue(await(sent.get(7)).isDone());
-            assertEquals(IntStream.range(0, 8).boxed().toList(), seen);
+            assertTrue(await(sent.get(windowMib - 1)).isDone());
+            assertEquals(IntStream.range(0, windowMib).boxed().toList(), seen);
             assertTrue(await(fromAToB().send(bytes("more"))).isDone());
         }
 

@@ -168,7 +168,7 @@ final class PeerSession implements ReceivedMessage.Answers {
             return closed;
         } else if (payload.remaining() > largestBytes()) {
             return new Outcome.NotExecuted<>(Reason.TOO_LARGE, tooLarge("message", payload.remaining()));
-        } else if (lastId - processedByPeer >= RecordType.WINDOW_BYTES) {
+        } else if (lastId - processedByPeer >= windowBytes()) {
             return new Outcome.NotExecuted<>(
                     Reason.BUSY,
                     "the earlier messages to " + peer + " have not completed yet: wait for one of them, and try again");
@@ -179,6 +179,11 @@ final class PeerSession implements ReceivedMessage.Answers {
                             + ": wait for one of them, and try again");
         }
         return null;
+    }
+
+    /** All members may fill their windows to one peer at once, so a window is no larger than the largest message. */
+    private long windowBytes() {
+        return Math.min(RecordType.WINDOW_BYTES, context.memory().messageBytes());
     }
 
     private long largestBytes() {
