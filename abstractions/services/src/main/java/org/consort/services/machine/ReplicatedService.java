@@ -271,7 +271,8 @@ final class ReplicatedService implements ReplicationContext {
                 ? whyNotServing().reason() == Outcome.Reason.BUSY
                 : isPaused()
                         || votes.isHalfFull()
-                        || checkpoints.failures().reason().isEmpty() && state.isCheckpointLate();
+                        || checkpoints.failures().reason().isEmpty()
+                                && (state.isCheckpointLate() || state.hasOutgrown(checkpoints.limitBytes()));
         return isBacklogged;
     }
 

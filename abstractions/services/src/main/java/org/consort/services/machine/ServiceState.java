@@ -220,6 +220,16 @@ final class ServiceState {
                 > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES;
     }
 
+    /**
+     * Returns true if the object has probably grown beyond the limit, and by so much that a checkpoint is due whatever
+     * the limit is. Callers should then wait for that checkpoint.
+     */
+    boolean hasOutgrown(long limitBytes) {
+        long size = checkpoint.sizeBytes();
+        long growth = growthBytes * operations.size();
+        return growth >= Math.max(CHECKPOINT_BYTES, size / 4) && size + growth > limitBytes;
+    }
+
     /** Returns true if the checkpoint is overdue, or may be once the calls that are on their way have arrived. */
     boolean isCheckpointLate() {
         return isCheckpointOverdue() || operationBytes > checkpoint.sizeBytes() / 2 + BACKLOG_BYTES / 2;
