@@ -1,21 +1,23 @@
 package org.consort.feature;
 
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.consort.Provisional;
 import org.consort.internal.Digests;
 
 /** A feature with the jars of its bundles, in memory. {@link FeatureReader} creates one from files. Immutable. */
 public final class FeatureArchive {
 
     private final FeatureDefinition definition;
-    private final Map<String, byte[]> jars;
+    private final Map<String, ByteBuffer> jars;
 
-    private FeatureArchive(FeatureDefinition definition, Map<String, byte[]> jars) {
+    private FeatureArchive(FeatureDefinition definition, Map<String, ByteBuffer> jars) {
         this.definition = definition;
         this.jars = Map.copyOf(jars);
     }
@@ -35,8 +37,7 @@ public final class FeatureArchive {
 
     /** Returns a read-only view of the jar with this digest, if the archive contains it. */
     public Optional<ByteBuffer> jar(String sha256) {
-        return Optional.ofNullable(jars.get(sha256))
-                .map(jar -> ByteBuffer.wrap(jar).asReadOnlyBuffer());
+        return Optional.ofNullable(jars.get(sha256)).map(ByteBuffer::asReadOnlyBuffer);
     }
 
     /** Collects the jars of an archive. Not thread-safe. */
@@ -45,7 +46,7 @@ public final class FeatureArchive {
         private final String id;
         private final String json;
         private final List<BundleArtifact> bundles = new ArrayList<>();
-        private final Map<String, byte[]> jars = new HashMap<>();
+        private final Map<String, ByteBuffer> jars = new HashMap<>();
 
         private Builder(String id, String json) {
             this.id = id;
@@ -59,8 +60,26 @@ public final class FeatureArchive {
          * @throws IllegalArgumentException if the ID is invalid, or the jar is empty or too large
          */
         public Builder bundle(String bundleId, byte[] jar) {
-            byte[] copy = jar.clone();
-            BundleArtifact bundle = new BundleArtifact(bundleId, sha256(copy), copy.length);
+            return add(bundleId, ByteBuffer.wrap(jar.clone()));
+        }
+
+        /**
+         * Like {@link #bundle(String, byte[])}, for a jar in pieces. They are copied to direct memory, so that a large
+         * jar needs no contiguous room in the heap.
+         */
+        @Provisional
+        public Builder bundleInPieces(String bundleId, List<byte[]> pieces) {
+            long bytes = pieces.stream().mapToLong(piece -> piece.length).sum();
+            if (bytes > BundleArtifact.MAX_BYTES) {
+                throw new IllegalArgumentException("bundle " + bundleId + " has more than 128 MiB");
+            }
+            ByteBuffer copy = ByteBuffer.allocateDirect((int) bytes);
+            pieces.forEach(copy::put);
+            return add(bundleId, copy.flip());
+        }
+
+        private Builder add(String bundleId, ByteBuffer copy) {
+            BundleArtifact bundle = new BundleArtifact(bundleId, sha256(copy), copy.remaining());
             bundles.add(bundle);
             jars.put(bundle.sha256(), copy);
             return this;
@@ -75,8 +94,10 @@ public final class FeatureArchive {
             return new FeatureArchive(new FeatureDefinition(id, json, bundles, ""), jars);
         }
 
-        private static String sha256(byte[] jar) {
-            return HexFormat.of().formatHex(Digests.sha256().digest(jar));
+        private static String sha256(ByteBuffer jar) {
+            MessageDigest digest = Digests.sha256();
+            digest.update(jar.duplicate());
+            return HexFormat.of().formatHex(digest.digest());
         }
     }
 }

@@ -9,6 +9,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,12 +38,16 @@ public final class ArchiveReader implements FeatureReader {
     /** The name that error messages use for a document whose file name is unknown. */
     private static final String UNNAMED = "the document";
 
+    private static final String LIMITS =
+            "a jar may have 128 MiB, and a feature's jars an eighth of this node's heap, at most 512 MiB";
+
+    private static final int PIECE_BYTES = 8 << 10;
     private static final int MAX_JSON_BYTES = 3 * FeatureDefinition.MAX_JSON_CHARS;
     private static final int MAX_ZIP_ENTRIES = 4 * FeatureDefinition.MAX_BUNDLES;
 
     /** Reads the files in the folder or ZIP file that contains a feature's document. */
     private interface Folder {
-        Optional<byte[]> read(String path) throws IOException;
+        Optional<Pieces> read(String path, int roomBytes) throws IOException;
     }
 
     /** Provides the Maven repositories from the node's configuration. */
@@ -58,7 +63,7 @@ public final class ArchiveReader implements FeatureReader {
     public ArchiveReader(BundleContext context, @Reference ConfigurationAdmin admin) {
         this(
                 () -> DeployerSettings.read(admin, context).repositories(),
-                Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 4));
+                Math.min(512 << 20, Runtime.getRuntime().maxMemory() / 8));
     }
 
     ArchiveReader(Repositories configured, long limitBytes) {
@@ -76,23 +81,23 @@ public final class ArchiveReader implements FeatureReader {
             return read(
                     file.toString(),
                     in,
-                    path -> readFile(absolute.resolveSibling(path)),
+                    (path, roomBytes) -> readFile(absolute.resolveSibling(path), roomBytes),
                     maven(repositories, progress));
         }
     }
 
     @Override
     public FeatureArchive read(InputStream content, Consumer<String> progress) throws IOException {
-        return read(UNNAMED, content, path -> Optional.empty(), maven(List.of(), progress));
+        return read(UNNAMED, content, (path, roomBytes) -> Optional.empty(), maven(List.of(), progress));
     }
 
-    /** Reads a jar, if the file exists. */
-    static Optional<byte[]> readFile(Path file) throws IOException {
+    /** Reads a jar, if the file exists. Throws if it is larger than the room that its feature has left. */
+    static Optional<Pieces> readFile(Path file, int roomBytes) throws IOException {
         if (!Files.isRegularFile(file)) {
             return Optional.empty();
         }
         try (InputStream in = Files.newInputStream(file)) {
-            return Optional.of(readAll(file.toString(), in, BundleArtifact.MAX_BYTES));
+            return Optional.of(readJar(file.toString(), in, roomBytes));
         }
     }
 
@@ -121,60 +126,66 @@ public final class ArchiveReader implements FeatureReader {
         in.reset();
         try {
             if (!isZip) {
-                return collect(source, readAll(source, in, MAX_JSON_BYTES), folder, maven);
+                return collect(source, readAll(source, in, MAX_JSON_BYTES), folder, maven, 0);
             }
-            Map<String, byte[]> files = unzip(in);
-            byte[] json = files.get(DOCUMENT);
+            Map<String, Pieces> files = unzip(in);
+            Pieces json = files.get(DOCUMENT);
             if (json == null && files.containsKey(JarFile.MANIFEST_NAME)) {
                 throw new IOException(
                         "the file is a jar, not a feature: write a JSON document that lists it (docs/guide/features.md)");
             } else if (json == null) {
                 throw new IOException(
                         "the ZIP file has no " + DOCUMENT + ": put the document at its top level, under that name");
+            } else if (json.length() > MAX_JSON_BYTES) {
+                throw new IOException(DOCUMENT + " has more than " + MAX_JSON_BYTES + " bytes: split the feature");
             }
-            return collect(UNNAMED, json, path -> Optional.ofNullable(files.get(path)), maven);
+            long unzippedBytes =
+                    files.values().stream().mapToLong(Pieces::length).sum();
+            return collect(
+                    UNNAMED, json.joined(), (path, room) -> Optional.ofNullable(files.get(path)), maven, unzippedBytes);
         } catch (IllegalArgumentException e) {
             throw new IOException(source + ": " + e.getMessage(), e);
         }
     }
 
-    private FeatureArchive collect(String source, byte[] bytes, Folder folder, MavenRepositories maven)
+    private FeatureArchive collect(String source, byte[] bytes, Folder folder, MavenRepositories maven, long heldBytes)
             throws IOException {
         String json = decode(bytes);
         FeatureDocument document = FeatureDocument.parse(source, json);
         FeatureArchive.Builder archive = FeatureArchive.builder(document.id(), json);
         long totalBytes = 0;
         for (FeatureDocument.BundleEntry bundle : document.bundles()) {
-            byte[] jar = find(bundle, folder, maven);
-            totalBytes = checkTotal(totalBytes + jar.length);
-            archive.bundle(bundle.id(), jar);
+            Pieces jar = find(bundle, folder, maven, roomBytes(Math.max(heldBytes, totalBytes)));
+            totalBytes = checkTotal(totalBytes + jar.length());
+            archive.bundleInPieces(bundle.id(), jar.arrays());
         }
         return archive.build();
     }
 
-    private static byte[] find(FeatureDocument.BundleEntry bundle, Folder folder, MavenRepositories maven)
+    private static Pieces find(
+            FeatureDocument.BundleEntry bundle, Folder folder, MavenRepositories maven, int roomBytes)
             throws IOException {
         String name = bundle.file().orElse(MavenRepositories.fileName(bundle.id()));
-        Optional<byte[]> jar = folder.read(relative(name));
+        Optional<Pieces> jar = folder.read(relative(name), roomBytes);
         String missing = "bundle " + bundle.id() + " was not found: there is no file " + name + " next to the document";
         if (jar.isPresent()) {
             return jar.get();
         } else if (bundle.file().isPresent()) {
             throw new IllegalArgumentException(missing + ". Correct its 'file', or send both in a ZIP file");
         }
-        return maven.find(bundle.id())
+        return maven.find(bundle.id(), roomBytes)
                 .orElseThrow(() -> new IllegalArgumentException(
                         missing + ", and it is not in the repositories " + maven + ". Check its coordinates"));
     }
 
     /** Reads all entries of a ZIP file into memory. Does not close the stream, which belongs to the caller. */
-    private Map<String, byte[]> unzip(InputStream in) throws IOException {
-        Map<String, byte[]> files = new HashMap<>();
+    private Map<String, Pieces> unzip(InputStream in) throws IOException {
+        Map<String, Pieces> files = new HashMap<>();
         ZipInputStream zip = new ZipInputStream(in);
         long totalBytes = 0;
         for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-            byte[] file = readAll(entry.getName(), zip, (int) Math.min(BundleArtifact.MAX_BYTES, limitBytes));
-            totalBytes = checkTotal(totalBytes + file.length);
+            Pieces file = readJar(entry.getName(), zip, roomBytes(totalBytes));
+            totalBytes += file.length();
             if (files.put(relative(entry.getName()), file) != null || files.size() > MAX_ZIP_ENTRIES) {
                 throw new IOException("the ZIP file has a duplicate entry, or more than " + MAX_ZIP_ENTRIES
                         + " entries: include only the document and its jars");
@@ -183,10 +194,28 @@ public final class ArchiveReader implements FeatureReader {
         return files;
     }
 
+    /** Returns how large the next jar may be. */
+    private int roomBytes(long usedBytes) {
+        return (int) Math.min(BundleArtifact.MAX_BYTES, limitBytes - usedBytes);
+    }
+
+    private static Pieces readJar(String name, InputStream in, int roomBytes) throws IOException {
+        List<byte[]> pieces = new ArrayList<>();
+        long bytes = 0;
+        for (byte[] piece = in.readNBytes(PIECE_BYTES); piece.length > 0; piece = in.readNBytes(PIECE_BYTES)) {
+            bytes += piece.length;
+            if (bytes > roomBytes) {
+                throw new IOException(
+                        name + " has more than " + roomBytes + " bytes, which is the room that is left: " + LIMITS);
+            }
+            pieces.add(piece);
+        }
+        return new Pieces(pieces);
+    }
+
     private long checkTotal(long bytes) {
         if (bytes > limitBytes) {
-            throw new IllegalArgumentException("the feature has more than " + limitBytes
-                    + " bytes, which is the limit of this node (a quarter of its heap, at most 512 MiB)");
+            throw new IllegalArgumentException("the feature has more than " + limitBytes + " bytes: " + LIMITS);
         }
         return bytes;
     }

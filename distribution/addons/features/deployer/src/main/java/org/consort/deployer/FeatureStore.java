@@ -1,6 +1,7 @@
 package org.consort.deployer;
 
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -77,12 +78,23 @@ final class FeatureStore {
                         + jar(bundle) + " from another node. If no node has it, move the folder " + folder
                         + " away, and install all features again");
             } else if (!jars.containsKey(bundle.sha256())) {
-                jars.put(
-                        bundle.sha256(),
-                        ByteBuffer.wrap(Files.readAllBytes(jar(bundle))).asReadOnlyBuffer());
+                jars.put(bundle.sha256(), readOutsideHeap(bundle));
             }
         }
         return Optional.of(new StoredFeatures(set, jars, Instant.now()));
+    }
+
+    /** The group copies restored jars into its state, and the memory budget has no room for them twice. */
+    private ByteBuffer readOutsideHeap(BundleArtifact bundle) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocateDirect(bundle.sizeBytes());
+        try (FileChannel file = FileChannel.open(jar(bundle))) {
+            while (bytes.hasRemaining()) {
+                if (file.read(bytes) < 0) {
+                    throw new EOFException(jar(bundle) + " became shorter while it was read");
+                }
+            }
+        }
+        return bytes.flip().asReadOnlyBuffer();
     }
 
     /**

@@ -1,6 +1,5 @@
 package org.consort.deployer;
 
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.URI;
@@ -9,17 +8,20 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import org.consort.feature.BundleArtifact;
 import org.consort.internal.Digests;
 import org.consort.spi.Blocking;
 import org.jspecify.annotations.Nullable;
@@ -63,14 +65,15 @@ final class MavenRepositories {
         return parts[1] + "-" + parts[parts.length - 1] + (parts.length == 5 ? "-" + parts[3] : "") + "." + type;
     }
 
-    /** Returns the jar from the first repository that has it. */
-    Optional<byte[]> find(String id) throws IOException {
+    /** Returns the jar from the first repository that has it. Throws if it is larger than {@code roomBytes}. */
+    Optional<Pieces> find(String id, int roomBytes) throws IOException {
         String[] parts = id.split(":", -1);
         String path = String.join("/", parts[0].replace('.', '/'), parts[1], parts[parts.length - 1], fileName(id));
         for (URI repository : repositories) {
             URI uri = URI.create(repository.toString().replaceFirst("/*$", "/") + path);
-            Optional<byte[]> jar =
-                    "file".equals(uri.getScheme()) ? ArchiveReader.readFile(Path.of(uri)) : download(id, uri);
+            Optional<Pieces> jar = "file".equals(uri.getScheme())
+                    ? ArchiveReader.readFile(Path.of(uri), roomBytes)
+                    : download(id, uri, roomBytes);
             if (jar.isPresent()) {
                 return jar;
             }
@@ -83,9 +86,9 @@ final class MavenRepositories {
         return repositories.toString();
     }
 
-    private Optional<byte[]> download(String id, URI uri) throws IOException {
+    private Optional<Pieces> download(String id, URI uri, int roomBytes) throws IOException {
         progress.accept("downloading " + id + " from " + uri.getHost());
-        Optional<byte[]> jar = get(uri, BundleArtifact.MAX_BYTES);
+        Optional<Pieces> jar = get(uri, roomBytes);
         if (jar.isPresent() && !verify(uri, jar.get(), "SHA-256") && !verify(uri, jar.get(), "SHA-1")) {
             throw new IOException(
                     uri + " has no .sha256 or .sha1 file, so it can't be verified: publish it with a checksum");
@@ -97,11 +100,15 @@ final class MavenRepositories {
      * Verifies a jar against the repository's checksum file for the algorithm. Returns false if there is no such file,
      * and throws if the checksum does not match.
      */
-    private boolean verify(URI uri, byte[] jar, String algorithm) throws IOException {
+    private boolean verify(URI uri, Pieces jar, String algorithm) throws IOException {
         String suffix = "." + algorithm.replace("-", "").toLowerCase(Locale.ROOT);
         Optional<String> expected = get(URI.create(uri + suffix), CHECKSUM_BYTES)
-                .map(text -> new String(text, StandardCharsets.US_ASCII).strip().split("\\s", 2)[0]);
-        String actual = HexFormat.of().formatHex(Digests.of(algorithm).digest(jar));
+                .map(text -> new String(text.joined(), StandardCharsets.US_ASCII)
+                        .strip()
+                        .split("\\s", 2)[0]);
+        MessageDigest digest = Digests.of(algorithm);
+        jar.arrays().forEach(digest::update);
+        String actual = HexFormat.of().formatHex(digest.digest());
         if (expected.isPresent() && !expected.get().equalsIgnoreCase(actual)) {
             throw new IOException(
                     uri + " does not match its " + suffix + " file: try again, or use another repository");
@@ -109,16 +116,19 @@ final class MavenRepositories {
         return expected.isPresent();
     }
 
-    private Optional<byte[]> get(URI uri, int limitBytes) throws IOException {
-        ByteArrayOutputStream body = new ByteArrayOutputStream();
+    private Optional<Pieces> get(URI uri, int limitBytes) throws IOException {
+        Queue<byte[]> body = new ConcurrentLinkedQueue<>();
+        AtomicLong bodyBytes = new AtomicLong();
         CompletableFuture<Integer> status = new CompletableFuture<>();
         CompletableFuture<HttpResponse<Void>> exchange = client().sendAsync(
                         HttpRequest.newBuilder(uri).timeout(RESPONSE_TIMEOUT).build(),
                         response -> response.statusCode() != 200
                                 ? HttpResponse.BodySubscribers.discarding()
                                 : HttpResponse.BodySubscribers.ofByteArrayConsumer(chunk -> {
-                                    chunk.filter(bytes -> !status.isDone()).ifPresent(body::writeBytes);
-                                    if (body.size() > limitBytes) {
+                                    chunk.filter(bytes -> !status.isDone()).ifPresent(body::add);
+                                    if (bodyBytes.addAndGet(chunk.map(bytes -> bytes.length)
+                                                    .orElse(0))
+                                            > limitBytes) {
                                         status.completeExceptionally(
                                                 new IOException("it has more than " + limitBytes + " bytes"));
                                     }
@@ -128,7 +138,7 @@ final class MavenRepositories {
             return null;
         });
         try {
-            return isFound(uri, status) ? Optional.of(body.toByteArray()) : Optional.empty();
+            return isFound(uri, status) ? Optional.of(new Pieces(List.copyOf(body))) : Optional.empty();
         } finally {
             exchange.cancel(true);
         }

@@ -81,9 +81,20 @@ class ArchiveReaderTest {
     @Test
     void oversized_documents_and_zip_files_are_rejected() {
         assertFails(() -> read(TestJar.zip(Map.of("a", new byte[LIMIT_BYTES + 1]))), "more than 10000 bytes");
-        assertFails(
-                () -> read(TestJar.zip(Map.of("a", new byte[LIMIT_BYTES], "b", new byte[1]))), "more than 10000 bytes");
+        assertFails(() -> read(TestJar.zip(Map.of("a", new byte[6000], "b", new byte[6000]))), "more than 4000 bytes");
         assertFails(() -> read(new byte[1 << 20]), "the document has more than");
+    }
+
+    @Test
+    void jars_on_disk_are_read_only_as_far_as_the_feature_has_room() throws IOException {
+        write("shop/a-1.jar", "a".repeat(6000));
+        write("shop/b-1.jar", "b".repeat(6000));
+        write("node/g/c/1/c-1.jar", "c".repeat(6000));
+        for (String second : List.of("b", "c")) {
+            Path file = write("shop/shop.json", json("'g:a:1', 'g:" + second + ":1'"));
+
+            assertFails(() -> reader.read(file, List.of(), progress::add), second + "-1.jar has more than 4000 bytes");
+        }
     }
 
     @Test
@@ -129,15 +140,16 @@ class ArchiveReaderTest {
         try {
             MavenRepositories maven = new MavenRepositories(
                     List.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort())), progress::add);
-            assertEquals(Optional.empty(), maven.find("g:a:1"));
+            assertEquals(Optional.empty(), maven.find("g:a:1", LIMIT_BYTES));
             write("g/a/1/a-1.jar", "abc");
-            assertFails(() -> maven.find("g:a:1"), "has no .sha256 or .sha1 file");
+            assertFails(() -> maven.find("g:a:1", LIMIT_BYTES), "has no .sha256 or .sha1 file");
             write("g/a/1/a-1.jar.sha1", "a9993e364706816aba3e25717850c26c9cd0d89d  a-1.jar\n");
-            assertArrayEquals(bytes("abc"), maven.find("g:a:1").orElseThrow());
+            assertArrayEquals(
+                    bytes("abc"), maven.find("g:a:1", LIMIT_BYTES).orElseThrow().joined());
             write("g/a/1/a-1.jar.sha256", "00");
-            assertFails(() -> maven.find("g:a:1"), "does not match its .sha256 file");
+            assertFails(() -> maven.find("g:a:1", LIMIT_BYTES), "does not match its .sha256 file");
             write("g/a/1/a-1.jar.sha256", "0".repeat(100_000));
-            assertFails(() -> maven.find("g:a:1"), "more than 4096 bytes");
+            assertFails(() -> maven.find("g:a:1", LIMIT_BYTES), "more than 4096 bytes");
             assertEquals("downloading g:a:1 from 127.0.0.1", progress.get(0));
         } finally {
             server.stop(0);
@@ -149,7 +161,8 @@ class ArchiveReaderTest {
         server.createContext("/", exchange -> {
             try (exchange) {
                 Optional<byte[]> file = ArchiveReader.readFile(
-                        Path.of(folder + exchange.getRequestURI().getPath()));
+                                Path.of(folder + exchange.getRequestURI().getPath()), 1 << 20)
+                        .map(Pieces::joined);
                 exchange.sendResponseHeaders(file.isPresent() ? 200 : 404, 0);
                 exchange.getResponseBody().write(file.orElse(new byte[1]));
             }

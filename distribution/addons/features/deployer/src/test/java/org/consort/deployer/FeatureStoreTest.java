@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -100,6 +101,9 @@ class FeatureStoreTest {
         assertEquals(
                 List.of(ByteBuffer.wrap(bytes("one"))),
                 List.copyOf(store().readAfter(0).orElseThrow().jars().values()));
+        assertTrue(
+                store().readAfter(0).orElseThrow().jars().values().stream().allMatch(ByteBuffer::isDirect),
+                "restored jars take no heap");
     }
 
     @Test

@@ -11,7 +11,9 @@ import java.util.function.Function;
 import org.consort.Outcome;
 import org.consort.Registration;
 import org.consort.feature.Deployment;
+import org.consort.feature.FeatureArchive;
 import org.consort.feature.FeatureChange;
+import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureError;
 import org.consort.feature.FeatureSet;
 import org.consort.feature.Features;
@@ -32,7 +34,11 @@ final class FeaturesApi implements Features, FeatureBackend {
 
     @Override
     public CompletableFuture<Deployment> submit(FeatureChange change, Consumer<Deployment> progress) {
-        Proposal proposal = Proposal.of(change, registry.limitBytes());
+        List<FeatureDefinition> added =
+                change.archive().map(FeatureArchive::definition).stream().toList();
+        long documentBytes = DocumentMemory.bytes(installed().features()) + DocumentMemory.bytes(added);
+        long limitBytes = registry.limitBytes(documentBytes);
+        Proposal proposal = Proposal.of(change, Math.max(0, limitBytes));
         requireNonNull(progress, "progress");
         Optional<FeaturesStateMachine> serving = registry.serving();
         if (serving.isEmpty()) {
@@ -45,6 +51,13 @@ final class FeaturesApi implements Features, FeatureBackend {
                 .or(() -> change.archive().flatMap(archive -> registry.securityRefusal()));
         if (refusal.isPresent()) {
             return ValueFuture.failed(new Outcome.Rejected<>(FeatureError.NOT_ALLOWED, refusal.get()));
+        }
+        if (limitBytes < 0 && !added.isEmpty()) {
+            return ValueFuture.failed(new Outcome.Rejected<>(
+                    FeatureError.LIMIT,
+                    "the documents of the group's features would take " + documentBytes
+                            + " bytes of each member's heap, which the memory budget does not allow:"
+                            + " remove a feature, or give all members more memory"));
         }
         Function<String, Optional<ByteBuffer>> jars = sha256 -> change.archive().flatMap(each -> each.jar(sha256));
         return ValueFuture.of(machine.submitter().submit(proposal, jars, progress));

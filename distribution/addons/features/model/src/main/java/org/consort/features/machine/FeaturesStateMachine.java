@@ -40,6 +40,8 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     private final SignatureRenewal renewal;
     private final RetriedEntry expiry;
     private FeatureState state = new FeatureState();
+    private FeatureSet measured = FeatureSet.EMPTY;
+    private long documentBytes;
     private boolean ticking;
     private long timedRound;
     private long ticksInRound;
@@ -59,7 +61,7 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
     protected void begin(Optional<FeatureState> restored) {
         restored.ifPresent(read -> state = read);
         summary = state.summary();
-        context().memory().reportState(state.jars().heapBytes());
+        reportMemory();
         registry.serve(this);
     }
 
@@ -124,10 +126,19 @@ final class FeaturesStateMachine extends ModelStateMachine<FeatureState> {
         advance(view.index());
     }
 
+    @SuppressWarnings("ReferenceEquality") // The set is immutable, and comparing its documents would take too long.
+    private void reportMemory() {
+        if (measured != state.installed()) {
+            measured = state.installed();
+            documentBytes = DocumentMemory.bytes(measured.features());
+        }
+        context().memory().reportState(state.jars().heapBytes() + documentBytes);
+    }
+
     private void advance(long index) {
         state.advance(index, submitter::ended);
         summary = state.summary();
-        context().memory().reportState(state.jars().heapBytes());
+        reportMemory();
         summary.current().ifPresent(submitter::advanced);
         act();
     }

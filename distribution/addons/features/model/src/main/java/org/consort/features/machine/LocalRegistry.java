@@ -35,13 +35,16 @@ final class LocalRegistry extends ModelRegistry<FeaturesStateMachine, ModelCount
         return group;
     }
 
-    /** Returns the maximum total size that the group's jars may reach through a change that this node submits. */
-    long limitBytes() {
+    /**
+     * Returns the maximum total size that the group's jars may reach through a change that this node submits. It is
+     * negative if the memory budget has no room even for the documents.
+     */
+    long limitBytes(long documentBytes) {
         return limitBytes != FROM_BUDGET
                 ? limitBytes
                 : serving()
                         .map(machine -> Math.min(
-                                Jars.MAX_BYTES, machine.context().memory().stateLimitBytes()))
+                                Jars.MAX_BYTES, machine.context().memory().stateLimitBytes() - documentBytes))
                         .orElse(0L);
     }
 

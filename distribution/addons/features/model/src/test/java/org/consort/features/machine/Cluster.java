@@ -32,6 +32,7 @@ import org.consort.spi.feature.FeatureBackend;
 import org.consort.spi.feature.FeatureRuntime;
 import org.consort.spi.feature.FeatureTask;
 import org.consort.spi.feature.StoredFeatures;
+import org.consort.spi.model.MemoryBudget;
 import org.consort.testkit.abstraction.ClusterNode;
 import org.consort.testkit.abstraction.ModelCluster;
 
@@ -48,6 +49,8 @@ final class Cluster extends ModelCluster<Cluster.Node> {
     List<String> secrets = List.of("k1");
     boolean allowsUnprotected;
     long limitBytes = Jars.MAX_BYTES;
+    long stateLimitBytes = MemoryBudget.NOMINAL.stateLimitBytes();
+    long reportedBytes;
 
     /** Creates a cluster of the given size whose members have no feature runtime. */
     Cluster(int size) {
@@ -143,6 +146,21 @@ final class Cluster extends ModelCluster<Cluster.Node> {
                             new LocalRegistry(cluster.secured(group), cluster.limitBytes, cluster.allowsUnprotected)),
                     FeaturesStateMachine.class);
             this.cluster = cluster;
+        }
+
+        @Override
+        public MemoryBudget memory() {
+            return new MemoryBudget() {
+                @Override
+                public long stateLimitBytes() {
+                    return cluster.stateLimitBytes;
+                }
+
+                @Override
+                public void reportState(long bytes) {
+                    cluster.reportedBytes = bytes;
+                }
+            };
         }
 
         Features features() {

@@ -521,6 +521,30 @@ class DeploymentTest {
         assertRejected(FeatureError.IN_PROGRESS, cluster.submit(remove("shop")));
     }
 
+    @Test
+    void documents_and_their_variables_count_against_the_memory_budget() {
+        cluster.limitBytes = LocalRegistry.FROM_BUDGET;
+        cluster.stateLimitBytes = 40_000;
+        cluster.replace(0, Node::attach);
+        String plain = "x".repeat(1000);
+
+        cluster.submit(install(FeatureArchive.builder("g:a:1", plain).build()));
+        assertEquals(16_000, cluster.reportedBytes);
+        assertRejected(
+                FeatureError.LIMIT,
+                cluster.submit(install(
+                        FeatureArchive.builder("g:b:1", plain + "${v}${v}").build())));
+        assertRejected(
+                FeatureError.LIMIT,
+                cluster.submit(install(FeatureArchive.builder("g:b:1", plain)
+                        .bundle("g:j:1", new byte[10_000])
+                        .build())));
+
+        cluster.stateLimitBytes = 0;
+        cluster.submit(remove("a"));
+        assertEquals(0, cluster.reportedBytes);
+    }
+
     private void installOne() {
         assertTrue(done(cluster.submit(install(ONE))).succeeded());
         cluster.calls.clear();
