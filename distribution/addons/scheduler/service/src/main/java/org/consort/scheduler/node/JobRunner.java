@@ -123,6 +123,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         this.context = context;
         this.group = context.group();
         this.table = context.table();
+        table.parsedIn(board);
         this.name = group.self().name();
         this.departure = new Departure(group, table);
         this.declines = new Declines(context);

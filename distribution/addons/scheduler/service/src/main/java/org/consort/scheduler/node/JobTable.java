@@ -63,16 +63,27 @@ final class JobTable {
     /** The maximum number of jobs, including finished ones. */
     private static final int MAX_JOBS = 50_000;
 
+    /** The part of the smallest member's heap that the parsed jobs may take. */
+    private static final int HEAP_DIVISOR = 16;
+
     private static final Logger LOG = PlainTextLogger.of(JobTable.class);
 
+    private final Group group;
     private final ExtendedDatabase database;
     private final AttemptRows attempts;
     private final SignatureRows signatures;
+    private volatile JobBoard parsed = new JobBoard(id -> false);
 
     JobTable(Group group) {
+        this.group = group;
         this.database = ExtendedDatabase.of(group.get(Database.class));
         this.signatures = new SignatureRows(group);
         this.attempts = new AttemptRows(database);
+    }
+
+    /** Names the board that has this member's parsed jobs. Listings share them, and submissions count their memory. */
+    void parsedIn(JobBoard board) {
+        parsed = board;
     }
 
     AttemptRows attempts() {
@@ -186,7 +197,7 @@ final class JobTable {
                                 SchedulerError.ID_TAKEN,
                                 "a different job '" + spec.id() + "' already exists: choose another id"));
             }
-            refuseIfFull();
+            refuseIfFull(spec);
             spec.after().forEach(id -> hold(session, id));
             session.put(SUBMISSIONS, Key.of(spec.id()), JobText.digest(spec));
             AttemptRows.create(session, spec.id());
@@ -246,9 +257,9 @@ final class JobTable {
 
     /**
      * Rejects a submission if there are too many jobs or the table is half full. The other half is reserved for updates
-     * of existing jobs.
+     * of existing jobs. The parsed jobs must also fit into the memory of every member.
      */
-    private void refuseIfFull() {
+    private void refuseIfFull(JobSpec spec) {
         TableInfo info = database.tables().get(JOBS);
         if (info != null && (info.rows() >= MAX_JOBS || info.bytes() > info.quotaBytes() / 2)) {
             throw new RejectedException(
@@ -256,6 +267,24 @@ final class JobTable {
                     info.rows() + " jobs already use " + info.bytes()
                             + " bytes: try again later. Finished jobs with files stay until you cancel them");
         }
+        // The board may lag behind a burst of submissions, which probably resemble this one.
+        long unseen = info == null ? 0 : Math.max(0, info.rows() - parsed.all().size());
+        long bytes = parsed.heapBytes() + (unseen + 1) * JobBoard.heapBytes(spec);
+        if (bytes > smallestHeapBytes() / HEAP_DIVISOR) {
+            throw new RejectedException(
+                    SchedulerError.FULL,
+                    "the jobs would take " + bytes + " bytes of each member's heap, which the memory budget does not"
+                            + " allow: try again later, or give all members more memory");
+        }
+    }
+
+    private long smallestHeapBytes() {
+        return group.view().members().stream()
+                .map(member -> member.properties().getOrDefault("consort.heap", ""))
+                .filter(heap -> heap.matches("[0-9]{1,18}"))
+                .mapToLong(Long::parseLong)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     /**
@@ -346,7 +375,7 @@ final class JobTable {
     }
 
     CompletableFuture<List<VersionedJob>> jobs() {
-        return latest(JobTable::all);
+        return latest(reading -> all(reading, parsed::get));
     }
 
     CompletableFuture<Optional<JobOutput>> output(String id) {
@@ -392,7 +421,7 @@ final class JobTable {
     /** Returns all jobs from this member's replica, which may be stale. */
     List<VersionedJob> known() {
         try (DatabaseSnapshot reading = database.snapshot()) {
-            return tablesExist() ? all(reading) : List.of();
+            return tablesExist() ? all(reading, id -> Optional.empty()) : List.of();
         }
     }
 
@@ -427,10 +456,13 @@ final class JobTable {
                 });
     }
 
-    private static List<VersionedJob> all(DatabaseSnapshot reading) {
+    private static List<VersionedJob> all(DatabaseSnapshot reading, Function<String, Optional<VersionedJob>> known) {
         List<VersionedJob> all = new ArrayList<>();
         reading.scan(JOBS, KeyRange.all(), Integer.MAX_VALUE)
-                .forEach(row -> version(row).ifPresent(all::add));
+                .forEach(row -> known.apply(row.key().toString())
+                        .filter(job -> job.revision() == row.revision())
+                        .or(() -> version(row))
+                        .ifPresent(all::add));
         return all;
     }
 
