@@ -1,11 +1,15 @@
 package org.consort.containers;
 
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -31,6 +35,7 @@ import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.equilibrium.Equilibrium;
 import org.consort.equilibrium.MaxMap;
+import org.consort.memory.BarrierResult;
 import org.consort.memory.Memory;
 import org.consort.memory.Session;
 import org.consort.objects.DistributedMap;
@@ -66,6 +71,10 @@ enum DocumentedLimit {
         });
     }),
     OPEN_TRANSACTIONS("none", group -> transactions(group, 70_000, 1, 8)),
+    OPEN_TRANSACTIONS_WITH_LOCKS("none", group -> {
+        Database database = database(group);
+        return calls(20_000, i -> database.transact(LockRequest.exclusive("t", Key.of(i)), session -> i));
+    }),
     LARGEST_OPEN_TRANSACTIONS("QUOTA", group -> transactions(group, 60, 3, 1 << 20)),
     WRITES_OF_ONE_BODY("LIMIT", group -> transactions(group, 1, 200, 1 << 20)),
     LEASES_BESIDE_FULL_TABLES("LIMIT", group -> {
@@ -108,6 +117,13 @@ enum DocumentedLimit {
         });
     }),
 
+    PARTIES_OF_BARRIERS("LIMIT", group -> {
+        Memory memory = group.get(Memory.class);
+        // Parties wait for ever, except for the one that is too many. Each barrier has a name of 64 characters.
+        IntStream.range(0, 16_384).forEach(i -> memory.awaitBarrier("%064d".formatted(i), BarrierResult.MAX_PARTIES));
+        return calls(1, i -> memory.awaitBarrier("last", BarrierResult.MAX_PARTIES));
+    }),
+
     AGREEMENTS("TOO_LARGE", group -> {
         Equilibrium equilibrium = group.get(Equilibrium.class);
         return calls(1024, i -> {
@@ -123,6 +139,26 @@ enum DocumentedLimit {
     LARGEST_CHANGES("none", group -> changes(group, 1, 0, 80)),
     CHANGE_TYPES("TOO_LARGE", group -> changes(group, 1024, 0, 150)),
     STATE_OF_A_HANDLER("TOO_LARGE", group -> changes(group, 1, 64 << 20, 150)),
+    CHANGES_WITHOUT_CHECKPOINTS("BUSY", group -> {
+        Control control = group.nonBlocking().get(Control.class);
+        ChangeHandler handler = new ChangeHandler() {
+            @Override
+            public ByteBuffer prepare(ChangeExecution execution) {
+                return EMPTY;
+            }
+
+            @Override
+            public ByteBuffer snapshot() {
+                throw new IllegalStateException("planted");
+            }
+        };
+        IntStream.range(0, 4).forEach(type -> control.register("t" + type, handler));
+        return calls(
+                150,
+                i -> CompletableFuture.completedFuture(
+                        control.submit(Change.of("t" + i % 4, ByteBuffer.allocate(Change.ARGUMENT_LIMIT)))
+                                .join()));
+    }),
 
     COLLECTIVE_DATA("REVOKED", group -> collectives(group, 1, 60 << 20)),
     OUTSTANDING_COLLECTIVES("none", group -> collectives(group, 150, 1 << 20)),
@@ -134,6 +170,15 @@ enum DocumentedLimit {
         services.ready("echo").join();
         Echo echo = services.proxy(Echo.class, "echo");
         return calls(70, i -> echo.echo(new byte[1_000_000]));
+    }),
+    SERVICE_STATE("REFUSED", group -> {
+        Services services = group.get(Services.class);
+        services.replicate(Echo.class, "echo", new Hoard()).active();
+        services.ready("echo").join();
+        Echo echo = services.proxy(Echo.class, "echo");
+        byte[] incompressible = new byte[250_000];
+        new Random(1).nextBytes(incompressible);
+        return calls(600, i -> echo.echo(incompressible));
     });
 
     private final String expected;
@@ -244,6 +289,32 @@ enum DocumentedLimit {
 
     public interface Echo {
         CompletableFuture<byte[]> echo(byte[] argument);
+    }
+
+    /** A service whose state is all its arguments. */
+    private static final class Hoard implements Echo, Replicated {
+        private final List<byte[]> arguments = new ArrayList<>();
+
+        @Override
+        public CompletableFuture<byte[]> echo(byte[] argument) {
+            arguments.add(argument);
+            return CompletableFuture.completedFuture(new byte[0]);
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            for (byte[] argument : arguments) {
+                out.write(argument);
+            }
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            arguments.clear();
+            for (byte[] next = in.readNBytes(250_000); next.length > 0; next = in.readNBytes(250_000)) {
+                arguments.add(next);
+            }
+        }
     }
 
     private static final class Mirror implements Echo, Replicated {
