@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.agrona.collections.ObjectHashSet;
 import org.consort.OutcomeUnknownException;
 import org.consort.junit.ConsortExtension;
+import org.consort.processes.Await;
 import org.consort.service.ReadOnly;
 import org.consort.service.Replicated;
 import org.consort.service.ServiceInvocationException;
@@ -154,7 +155,7 @@ class ServiceQueriesTest {
         assertEquals(List.of(1, 2), List.of(orders("a").add(), orders("b").add()));
         assertEquals(3, queries.get());
         Stream.of("a", "b")
-                .forEach(node -> assertEquals(0, services(node).statistics().get("services.failures")));
+                .forEach(node -> assertEquals(0, services(node).statistics().number("services.failures")));
     }
 
     @ParameterizedTest
@@ -186,6 +187,19 @@ class ServiceQueriesTest {
                 OutcomeUnknownException.class,
                 assertThrows(CompletionException.class, query::join).getCause());
         assertEquals(1, queries.get());
+    }
+
+    @Test
+    void another_replica_answers_a_query_whose_node_stops_gracefully() throws Exception {
+        replicate(ServiceSpec.HOT_STANDBY, "a", "b");
+        CompletableFuture<Integer> query = orders("c").slow();
+
+        CompletableFuture<Void> left = consort.group(slowAt.join()).leave();
+        Await.until("the query at the other replica", () -> queries.get() == 2, query::toString);
+        slowResult.complete(7);
+
+        assertEquals(7, query.join());
+        left.join();
     }
 
     @Test

@@ -72,7 +72,7 @@ final class CallRetries {
         CompletableFuture<ByteBuffer> attempt = new CompletableFuture<>();
         attempt.whenComplete((result, failure) -> {
             if (failure instanceof NotExecutedException refusal && refusal.reason() == Outcome.Reason.BUSY) {
-                whyBusy = refusal.outcome().detail();
+                whyBusy = isRoundRefused ? whyBusy : refusal.outcome().detail();
                 isRoundRefused = true;
                 hold(call);
             } else {

@@ -4,9 +4,11 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -32,11 +34,15 @@ final class Departures {
     private static final int BLOCKED_TICKS = 4;
 
     private static final int NAMED_SERVICES = 10;
+    private static final int REMEMBERED_MEMBERS = 64;
 
     private final ServicesStateMachine machine;
 
     /** The leaving members, and for each whether its leave blocks the group. Replicated state. */
     private final Map<MemberId, Boolean> leaving = new TreeMap<>();
+
+    /** The last members that have announced their leave, also after they have left. Local to this member. */
+    private final Queue<MemberId> announcers = new ConcurrentLinkedQueue<>();
 
     private final CompletableFuture<Boolean> mayLeave = new CompletableFuture<>();
 
@@ -57,6 +63,11 @@ final class Departures {
 
     Departures(ServicesStateMachine machine) {
         this.machine = machine;
+    }
+
+    /** Returns true if the member has recently announced its leave, so no call has ended it. Thread-safe. */
+    boolean hasAnnounced(MemberId member) {
+        return announcers.contains(member);
     }
 
     boolean isLeaving(MemberId member) {
@@ -102,6 +113,9 @@ final class Departures {
     /** Applies a member's announcement that it is about to leave. */
     void announced(MemberId member, boolean blocksGroup) {
         leaving.merge(member, blocksGroup, Boolean::logicalOr);
+        if (announcers.add(member) && announcers.size() > REMEMBERED_MEMBERS) {
+            announcers.remove();
+        }
         if (member.equals(machine.self())) {
             isSubmitting = false;
             announcedIndex = machine.index();

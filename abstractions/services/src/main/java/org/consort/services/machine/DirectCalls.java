@@ -10,6 +10,7 @@ import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
+import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -23,7 +24,8 @@ import org.consort.spi.replication.ServiceCall;
  * object has been given every acknowledged operation when it executes the call (Ongaro 2014, §6.4).
  *
  * <p>A call that no object has begun is submitted to the log instead, where it can wait for a failover or be refused
- * with a precise reason. Any other call is not repeated, because it may be what has stalled or ended its replica.
+ * with a precise reason. So is a read whose replica has stopped gracefully. Any other call is not repeated, because it
+ * may be what has stalled or ended its replica.
  */
 final class DirectCalls {
 
@@ -63,13 +65,18 @@ final class DirectCalls {
         ByteBuffer message =
                 new ByteWriter().putText(caller.service()).putRaw(stamped).buffer();
         messenger().to(target.get()).ask(message, TIMEOUT).whenComplete((reply, failure) -> {
-            if (failure == null || failure instanceof NotExecutedException) {
+            if (failure == null || failure instanceof NotExecutedException || isReadOfLeaver(caller, target.get())) {
                 then.accept(Optional.ofNullable(reply).filter(ByteBuffer::hasRemaining));
             } else {
                 String why = target.get().name() + " has not answered the call of service '" + caller.service() + "'";
                 machine.router().fail(caller, new OutcomeUnknownException(why + ": " + failure.getMessage(), failure));
             }
         });
+    }
+
+    private boolean isReadOfLeaver(PendingCall caller, MemberId target) {
+        return !caller.service().startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                && machine.departures().hasAnnounced(target);
     }
 
     private void executeHere(String service, byte[] request, Consumer<Optional<ByteBuffer>> then) {

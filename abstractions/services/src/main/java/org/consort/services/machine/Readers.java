@@ -112,9 +112,13 @@ final class Readers {
         if (own != null && result.length > 0) {
             machine.router().answer(own.caller(), result);
         } else if (own != null) {
-            String why = "service '" + service.name() + "': its replica can't answer now; try again later";
-            machine.router().fail(own.caller(), new NotExecutedException(Outcome.Reason.BUSY, why));
+            machine.router().fail(own.caller(), busy());
         }
+    }
+
+    private NotExecutedException busy() {
+        return new NotExecutedException(
+                Outcome.Reason.BUSY, "service '" + service.name() + "': its replica can't answer now; try again later");
     }
 
     boolean isAwaited() {
@@ -127,6 +131,9 @@ final class Readers {
                 .filter(own -> isGone.test(own.reader()))
                 .toList();
         waiting.values().removeIf(own -> isGone.test(own.reader()));
-        lost.forEach(own -> machine.router().fail(own.caller(), new OutcomeUnknownException(why)));
+        lost.forEach(own -> machine.router()
+                .fail(
+                        own.caller(),
+                        machine.departures().hasAnnounced(own.reader()) ? busy() : new OutcomeUnknownException(why)));
     }
 }

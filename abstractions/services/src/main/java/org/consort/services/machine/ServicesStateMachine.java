@@ -593,7 +593,12 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
 
     @Override
     public CompletableFuture<?> prepareToLeave() {
-        if (services.values().stream().noneMatch(service -> service.descriptor().replaysCalls())) {
+        boolean answersReads = registry.names().stream()
+                .flatMap(name -> registry.registered(name).stream())
+                .anyMatch(object -> object.methods().hasReadOnly());
+        if (!answersReads
+                && services.values().stream()
+                        .noneMatch(service -> service.descriptor().replaysCalls())) {
             return CompletableFuture.completedFuture(true);
         }
         context().execute(() -> {
