@@ -13,11 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.stream.Stream;
 import org.consort.Group;
-import org.consort.GroupSettings;
 import org.consort.Node;
-import org.consort.NodeSettings;
 import org.consort.Outcome;
 import org.consort.RejectedException;
 import org.consort.database.Database;
@@ -30,16 +27,14 @@ import org.consort.database.Transaction;
 import org.consort.objects.DistributedCountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Reads a log with the entries and the state that level 1 of the database has added. Never change these files; see
  * {@link FrozenFilesTest}. The same data is once in the snapshot, and once in the entries after it.
  */
 @NeedsAddons
-class FrozenLevelsTest {
+class FrozenLevelsTest extends FrozenLogFixture {
 
-    private static final String LOG = "log-frozen";
     private static final Path LEVEL_0 = Path.of("src/test/resources/formats/0.1", LOG);
     private static final Path LEVEL_1 = Path.of("src/test/resources/levels/formats/database-1", LOG);
     private static final List<String> PARTS = List.of("snapshot", "entries");
@@ -49,9 +44,6 @@ class FrozenLevelsTest {
     private static final Key FORFEITED = Key.of("forfeited");
     private static final byte[] DIGITS = "20270109".getBytes(UTF_8);
     private static final long LOOKS_LIKE_TEXT = ByteBuffer.wrap(DIGITS).getLong();
-
-    @TempDir
-    private Path data;
 
     @Test
     void node_recovers_from_a_log_of_level_1() throws IOException {
@@ -113,7 +105,6 @@ class FrozenLevelsTest {
         try (Node node = start(data)) {
             write(join(node), "entries");
         }
-        Files.delete(log().resolve("lock"));
         copy(log(), LEVEL_1);
     }
 
@@ -136,31 +127,5 @@ class FrozenLevelsTest {
                 .join();
         database.put(part, FORFEITED, DIGITS).join();
         DistributedCountDownLatch.of(group, part, 3).countDown();
-    }
-
-    private Path log() {
-        return data.resolve("a").resolve(LOG);
-    }
-
-    private static Node start(Path data) {
-        return Node.start(NodeSettings.named("a").with("tcp", "port", "0").data(data));
-    }
-
-    private static Group join(Node node) {
-        Group group = node.join(GroupSettings.named("frozen")
-                .protocol("quorum")
-                .with("quorum.storage", "durable")
-                .with("bootstrap.delay.ms", "0"));
-        group.joined().join();
-        return group;
-    }
-
-    private static void copy(Path from, Path to) throws IOException {
-        Files.createDirectories(to);
-        try (Stream<Path> files = Files.list(from)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.copy(file, to.resolve(file.getFileName()));
-            }
-        }
     }
 }

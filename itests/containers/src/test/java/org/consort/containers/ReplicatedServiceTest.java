@@ -16,16 +16,20 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntBinaryOperator;
 import java.util.function.IntSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.LongToIntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.PrototypeServiceFactory;
 import org.osgi.framework.ServiceException;
 import org.osgi.framework.ServiceRegistration;
 
@@ -141,7 +145,48 @@ class ReplicatedServiceTest extends ContainerFixture {
         assertTrue(gone.getCause().toString().contains("NO_SUCH_TARGET"), gone.toString());
 
         aProxyStaysRegisteredWhileAnotherReleaseTakesOver();
+        aPrototypeServiceLoadsIntoAFreshObject();
         servicesForAnyProviderAreEndpoints();
+    }
+
+    private void aPrototypeServiceLoadsIntoAFreshObject() throws Exception {
+        EmbeddedContainer container = containers.get(0);
+        Class<?> replicated = container.apiClass("org.consort.service.Replicated");
+        AtomicInteger made = new AtomicInteger();
+        AtomicInteger released = new AtomicInteger();
+        PrototypeServiceFactory<Object> factory = new PrototypeServiceFactory<>() {
+            @Override
+            public Object getService(Bundle bundle, ServiceRegistration<Object> registration) {
+                int number = made.incrementAndGet();
+                return Proxy.newProxyInstance(
+                        replicated.getClassLoader(),
+                        new Class<?>[] {LongToIntFunction.class, replicated},
+                        (self, method, arguments) -> method.getName().equals("equals") ? self == arguments[0] : number);
+            }
+
+            @Override
+            public void ungetService(Bundle bundle, ServiceRegistration<Object> registration, Object service) {
+                released.incrementAndGet();
+            }
+        };
+        ServiceRegistration<?> registration = container.register(
+                List.of(LongToIntFunction.class),
+                factory,
+                Map.of(
+                        "service.exported.interfaces", "*",
+                        "service.exported.configs", "consort.active",
+                        "consort.group", "test",
+                        "consort.service.release", "1"));
+
+        containers.get(1).awaitService(LongToIntFunction.class.getName(), "(service.imported=true)");
+        assertEquals(
+                2,
+                containers
+                        .get(1)
+                        .service(LongToIntFunction.class, "(service.imported=true)")
+                        .applyAsInt(0));
+        registration.unregister();
+        assertEquals(List.of(2, 2), List.of(made.get(), released.get()));
     }
 
     private void aProxyStaysRegisteredWhileAnotherReleaseTakesOver() throws Exception {
@@ -222,7 +267,9 @@ class ReplicatedServiceTest extends ContainerFixture {
         ServiceException late =
                 assertThrows(ServiceException.class, caller.service(LongSupplier.class, "(factor=3)")::getAsLong);
         assertTrue(late.getMessage().contains("50 ms"), late::toString);
-        gate.release();
+        assertThrows(ServiceException.class, caller.service(LongSupplier.class, "(factor=3)")::getAsLong);
+        Await.until("two calls in the object at once", () -> gate.getQueueLength() == 2, gate::toString);
+        gate.release(2);
         registrations.get(0).unregister();
         anUnknownIntentEndsOnlyItsOwnExport(registrations.get(1));
     }
