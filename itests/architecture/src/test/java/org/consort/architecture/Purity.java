@@ -4,6 +4,7 @@ import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -100,6 +101,10 @@ final class Purity {
     }
 
     private static boolean isForbidden(JavaClass type) {
+        if (type.isEquivalentTo(URI.class)) {
+            // A value, which unlike a URL never uses the network.
+            return false;
+        }
         return TYPES.contains(type.getName())
                 || PACKAGES.stream()
                         .anyMatch(name -> type.getPackageName().equals(name)
