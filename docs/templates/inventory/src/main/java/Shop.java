@@ -42,6 +42,7 @@ public class Shop {
 
         public void load(InputStream stream) throws IOException {
             DataInputStream in = new DataInputStream(stream);
+            reserved.clear();
             for (int left = in.readInt(); left > 0; left--) {
                 reserved.put(in.readUTF(), in.readInt());
             }

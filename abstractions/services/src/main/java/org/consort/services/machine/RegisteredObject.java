@@ -73,7 +73,7 @@ final class RegisteredObject {
                 : InitialFields.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);
-        this.object = new ServiceObject(spec, fields, progress);
+        this.object = new ServiceObject(spec, progress);
         this.invoker = new Invoker(spec, object, isActive, encoding, methods.components(), running, active);
         this.endpoint = spec.executor().map(threads -> new Endpoint(invoker, threads, isClosed::get));
         this.executor = new SequentialExecutor(progress);

@@ -3,7 +3,6 @@ package org.consort.services.machine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,14 +23,12 @@ final class ServiceObject {
     private static final String INITIAL_STATE = "initial state";
 
     private final ServiceSpec<?> spec;
-    private final InitialFields fields;
 
     /** The object that the supplier made for the last load. */
     private final AtomicReference<Optional<Object>> supplied;
 
-    ServiceObject(ServiceSpec<?> spec, InitialFields fields, ObjectProgress progress) {
+    ServiceObject(ServiceSpec<?> spec, ObjectProgress progress) {
         this.spec = spec;
-        this.fields = fields;
         this.supplied = progress.field("supplied", new AtomicReference<>(Optional.empty()));
     }
 
@@ -62,17 +59,8 @@ final class ServiceObject {
         if (!spec.type().isInstance(made) || !(made instanceof Replicated)) {
             throw new IOException(
                     "the supplier has not returned a Replicated " + spec.type().getName());
-        } else if (made == spec.object()) {
-            return Optional.empty();
         }
-        List<String> differing = fields.equals(InitialFields.NONE)
-                ? List.of()
-                : InitialFields.of(made).differingFrom(fields);
-        if (!differing.isEmpty()) {
-            throw new IOException("the supplier's objects differ in the fields " + differing
-                    + ": make them transient if they don't change the effect of a call");
-        }
-        return Optional.of(made);
+        return made == spec.object() ? Optional.empty() : Optional.of(made);
     }
 
     private Optional<byte[]> saveInitialState() {

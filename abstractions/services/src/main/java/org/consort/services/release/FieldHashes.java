@@ -6,8 +6,11 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.math.MathContext;
+import java.time.Clock;
 import java.time.Period;
 import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.AbstractCollection;
 import java.util.AbstractMap;
 import java.util.ArrayDeque;
@@ -235,12 +238,14 @@ public final class FieldHashes {
 
     /**
      * Returns true for JDK values that are fully described by their {@code toString}: numbers, strings, paths,
-     * addresses, times and the like.
+     * addresses, times and the like. Atomic numbers are not among them, because they are counters.
      */
     private static boolean isDefinedByText(Object value) {
         return isOfJdk(value)
                 && (value instanceof Comparable
-                        || value instanceof Number
+                        || value instanceof MathContext
+                        || value instanceof Clock
+                        || value instanceof DateTimeFormatter
                         || value instanceof AtomicBoolean
                         || value instanceof Pattern
                         || value instanceof ZoneId

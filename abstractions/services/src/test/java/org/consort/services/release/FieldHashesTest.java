@@ -7,8 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.reflect.Proxy;
+import java.math.MathContext;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -81,7 +85,9 @@ class FieldHashesTest {
                 n -> new Blocked("customer " + n),
                 n -> Map.of("tea", n, "milk", 3 - n),
                 n -> Optional.of("EUR" + n),
-                n -> new AtomicInteger(n),
+                MathContext::new,
+                n -> Clock.system(ZoneOffset.ofHours(n)),
+                n -> DateTimeFormatter.ofPattern("y".repeat(n)),
                 n -> new AtomicReference<>("mode " + n),
                 n -> new Holder(List.of(new Holder(n))),
                 n -> (IntPredicate) quantity -> quantity < n);
@@ -103,6 +109,11 @@ class FieldHashesTest {
     void each_field_of_a_nested_object_has_its_own_hash() {
         assertEquals(
                 Set.of("this.value", "this.value.value"), hashes(new Holder(1)).keySet());
+    }
+
+    @Test
+    void counters_are_not_compared() {
+        assertEquals(hashes(new AtomicInteger(1)), hashes(new AtomicInteger(2)));
     }
 
     @Test
