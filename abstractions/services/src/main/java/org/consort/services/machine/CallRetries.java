@@ -120,7 +120,7 @@ final class CallRetries {
             }
             drop(call);
         }
-        if (isRoundRefused && unfinished.get() == 0 && !service.checkBacklog()) {
+        if (isRoundRefused && unfinished.get() == 0 && !service.admission().isBacklogged()) {
             round = round + 1;
             isRoundRefused = false;
         }

@@ -89,7 +89,7 @@ final class Checkpoints {
     /** Whether a serving replica, or the creator of the service, should save its state now. */
     boolean isDue() {
         boolean isWanted = isAwaitedByReplica
-                || service.isPaused() && state.hasUnsavedCalls()
+                || service.admission().isPaused() && state.hasUnsavedCalls()
                 || isRequested()
                 || !failures.reason().isEmpty()
                 || state.isCheckpointDue(budgetBytes());
@@ -177,7 +177,7 @@ final class Checkpoints {
         satisfied.clear();
         if (!callers.isEmpty() && failures.count() >= service.serving().size()) {
             Refusal why = service.serving().isEmpty()
-                    ? service.whyNotServing()
+                    ? service.admission().whyNotServing()
                     : new Refusal(
                             Outcome.Reason.REFUSED,
                             "service '" + service.name() + "': "

@@ -12,7 +12,6 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceInfo.Role;
-import org.consort.services.machine.EntryCodec.Refusal;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -35,11 +34,6 @@ import org.consort.spi.replication.StateChange;
  */
 final class ReplicatedService implements ReplicationContext {
 
-    /**
-     * A call whose time is further behind the previous call's keeps its time, so a wrong clock does no lasting harm.
-     */
-    private static final long CLOCK_SKEW_MILLIS = 60_000;
-
     private final ServicesStateMachine machine;
     private final ServiceDescriptor descriptor;
     private final long generation;
@@ -49,8 +43,7 @@ final class ReplicatedService implements ReplicationContext {
     private final Checkpoints checkpoints;
     private final Releases releases;
     private final Replication replication;
-    private final CallRounds rounds = new CallRounds();
-    private long lastCallMillis;
+    private final CallAdmission admission;
     private CallIds ids;
     private final AtomicLong calls = new AtomicLong();
 
@@ -68,9 +61,8 @@ final class ReplicatedService implements ReplicationContext {
     private ByteBuffer currentMessage = StateMachine.NOTHING;
     private List<MemberId> reportedMembers = List.of();
 
-    // These fields are published for other threads to read.
+    // This field is published for other threads to read.
     private volatile ServiceInfo publishedInfo;
-    private volatile boolean isBacklogged;
 
     /**
      * Creates the service.
@@ -87,6 +79,7 @@ final class ReplicatedService implements ReplicationContext {
         this.retries = new CallRetries(this);
         this.checkpoints = new Checkpoints(this);
         this.releases = new Releases(this);
+        this.admission = new CallAdmission(this);
         this.ids = new CallIds(machine.router()::resultUnknown);
         this.replication = machine.algorithm(descriptor.algorithm()).create(this);
         this.publishedInfo = descriptor.info(generation, List.of());
@@ -147,6 +140,15 @@ final class ReplicatedService implements ReplicationContext {
         return ids;
     }
 
+    /** Returns the interfaces of the objects that will execute the next call. */
+    List<OfferedMethods> methods() {
+        return methods;
+    }
+
+    CallAdmission admission() {
+        return admission;
+    }
+
     Readers readers() {
         return readers;
     }
@@ -199,130 +201,23 @@ final class ReplicatedService implements ReplicationContext {
 
     /** Writes the replicated state that level 1 has added. */
     void saveLevelOne(ByteWriter out) {
-        rounds.save(out.putLong(lastCallMillis));
+        admission.save(out);
         releases.deployments().save(out);
     }
 
     void restoreLevelOne(ByteReader in) {
-        lastCallMillis = in.getLong();
-        rounds.restore(in);
+        admission.restore(in);
         releases.deployments().restore(in);
     }
 
     // ---- calls
 
-    /** Returns the request with the time of its call, which is not before that of the previous call. */
-    ByteBuffer stamp(long callerMillis, ByteBuffer request) {
-        boolean isBehind = callerMillis < lastCallMillis && callerMillis >= lastCallMillis - CLOCK_SKEW_MILLIS;
-        lastCallMillis = isBehind ? lastCallMillis : callerMillis;
-        return ByteBuffer.wrap(Stamp.prepend(lastCallMillis, request));
-    }
-
-    /**
-     * Processes a call that the log has ordered. Returns the reason if the call is refused, or empty if it is accepted.
-     */
-    Optional<Refusal> call(ServiceCall call, String encoding, long round) {
-        Optional<Refusal> refused = rounds.isRefused(call.origin(), round)
-                ? busy("earlier calls of this node are waiting")
-                : call(call, encoding);
-        if (refused.isPresent() && refused.get().reason() == Outcome.Reason.BUSY) {
-            rounds.refuse(call.origin(), round);
-        }
-        return refused;
-    }
-
-    private Optional<Refusal> call(ServiceCall call, String encoding) {
-        Optional<Refusal> refused = checkTarget(encoding).or(() -> checkCapacity(call));
-        if (refused.isPresent()) {
-            return refused;
-        }
+    /** Passes an admitted call to the replication algorithm. Returns the reason if that is too busy for it. */
+    Optional<String> accept(ServiceCall call) {
         refusal = Optional.empty();
         replication.ordered(call);
         calls.addAndGet(refusal.isEmpty() ? 1 : 0);
-        return refusal.flatMap(this::busy);
-    }
-
-    private Optional<Refusal> checkTarget(String encoding) {
-        if (!encoding.equals(descriptor.encoding())) {
-            return Optional.of(new Refusal(
-                    Outcome.Reason.REFUSED,
-                    "service '" + name() + "' uses the encoding '" + descriptor.encoding() + "', but the call uses '"
-                            + encoding + "'"));
-        } else if (serving.isEmpty()) {
-            return Optional.of(whyNotServing());
-        } else if (isPaused()) {
-            return busy("it is writing a checkpoint before "
-                    + (releases.isHandingOver() ? "another release takes over" : "a node stops"));
-        }
-        return Optional.empty();
-    }
-
-    /**
-     * Returns true if callers should wait, because further calls would be refused as busy, now or soon. May be called
-     * on any thread.
-     */
-    boolean isBacklogged() {
-        return isBacklogged;
-    }
-
-    /** Brings {@link #isBacklogged} up to date, and returns it. */
-    boolean checkBacklog() {
-        isBacklogged = serving.isEmpty()
-                ? whyNotServing().reason() == Outcome.Reason.BUSY
-                : isPaused()
-                        || votes.isHalfFull()
-                        || checkpoints.failures().reason().isEmpty()
-                                && (state.isCheckpointLate() || state.hasOutgrown(checkpoints.limitBytes()));
-        return isBacklogged;
-    }
-
-    /** Whether calls are refused so that the next checkpoint includes all calls. */
-    boolean isPaused() {
-        return releases.isHandingOver()
-                || descriptor.replaysCalls() && machine.departures().pause(serving);
-    }
-
-    Refusal whyNotServing() {
-        if (!replicas.isEmpty() && releases.isBlocked()) {
-            return new Refusal(
-                    Outcome.Reason.NO_SUCH_TARGET,
-                    "service '" + name() + "' waits for release '" + releases.original()
-                            + "', which has no replica now; the status of its nodes says what to do");
-        }
-        return replicas.has(Role.LOADING) || replicas.has(Role.STANDBY)
-                ? busy("its object is loading the state").orElseThrow()
-                : new Refusal(
-                        Outcome.Reason.NO_SUCH_TARGET,
-                        "no member has an object of service '" + name()
-                                + "' now; if an object has failed, the status of its node says why");
-    }
-
-    private Optional<Refusal> checkCapacity(ServiceCall call) {
-        CheckpointFailures failures = checkpoints.failures();
-        MethodName method = MethodName.of(call.request());
-        Optional<Refusal> unknown = OfferedMethods.admit(name(), method, methods);
-        if (unknown.isPresent() && descriptor.isActive()) {
-            return unknown;
-        } else if (votes.isFull()) {
-            return busy("too many calls are waiting to be executed: the objects are slower than the callers");
-        } else if (failures.reason().isEmpty()) {
-            return state.isCheckpointOverdue() ? busy("too many calls are waiting for a checkpoint") : Optional.empty();
-        }
-        // Callers can send arbitrary method names, so all unknown methods share one allowance. This keeps the map of
-        // allowances bounded.
-        String allowance = unknown.isPresent() ? "" : method.simpleName();
-        return failures.admit(
-                        allowance, state.costBytes(call), state.checkpoint().sizeBytes())
-                ? Optional.empty()
-                : Optional.of(new Refusal(
-                        Outcome.Reason.REFUSED,
-                        "service '" + name() + "' accepts no more calls of " + method
-                                + ", because its checkpoint has failed: " + failures.reason()
-                                + ". Other methods still work, and asking for a checkpoint allows more calls"));
-    }
-
-    private Optional<Refusal> busy(String why) {
-        return Optional.of(new Refusal(Outcome.Reason.BUSY, "service '" + name() + "': " + why + "; try again later"));
+        return refusal;
     }
 
     /** Registers a caller at this member that waits for the result of the call with this log index. */
@@ -583,7 +478,7 @@ final class ReplicatedService implements ReplicationContext {
                 replication.replicaLost(remaining).forEach(call -> discarded(call, reason));
             }
         }
-        rounds.retain(machine.present());
+        admission.viewChanged();
         readers.giveUp(isGone, "the member that executed the call of service '" + name() + "' is gone");
         settle();
         failCallersIfAbandoned();

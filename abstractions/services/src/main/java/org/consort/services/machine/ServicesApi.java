@@ -251,7 +251,7 @@ final class ServicesApi implements Services, ServiceInvoker {
             String service, byte[] request, boolean isEarly, Supplier<CompletableFuture<ByteBuffer>> call) {
         boolean isBacklogged = registry.serving()
                 .flatMap(machine -> machine.service(service))
-                .filter(ReplicatedService::isBacklogged)
+                .filter(found -> found.admission().isBacklogged())
                 .isPresent();
         if (isBacklogged && ThreadRole.mayWait() && !hasLeft()) {
             return CallbackFuture.failed(new NotExecutedException(

@@ -33,7 +33,6 @@ import org.consort.spi.model.Entry;
 import org.consort.spi.model.Snapshot;
 import org.consort.spi.model.StateMachineContext;
 import org.consort.spi.replication.ReplicationAlgorithm;
-import org.consort.spi.replication.ServiceCall;
 
 /**
  * The replicated state machine of the services model. It routes each log entry to its service, and runs the services'
@@ -210,7 +209,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     /** Lets the callers of backlogged services continue. Call it after each event that changes the replicated state. */
     private void checkBacklogs() {
         if (!backlogged.isEmpty()) {
-            backlogged.removeIf(service -> !service.checkBacklog());
+            backlogged.removeIf(service -> !service.admission().checkBacklog());
         }
     }
 
@@ -303,51 +302,17 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         }
     }
 
-    private void call(Entry entry, CallEntry called) {
-        long token = called.token();
-        String id = called.id();
-        Optional<PendingCall> caller = router.caller(entry, token);
-        ReplicatedService service = services.get(called.service());
+    private void call(Entry entry, CallEntry call) {
+        Optional<PendingCall> caller = router.caller(entry, call.token());
+        ReplicatedService service = services.get(call.service());
         if (service == null) {
-            router.refuse(caller, token, noSuchService(called.service()));
+            router.refuse(caller, call.token(), noSuchService(call.service()));
             return;
         }
-        int checksum = id.isEmpty() ? 0 : CallIds.checksum(called.request().duplicate());
-        Optional<CallIds.Call> first =
-                id.isEmpty() ? Optional.empty() : service.ids().byId(id);
-        if (first.isPresent() && first.get().checksum != checksum) {
-            router.refuse(
-                    caller,
-                    token,
-                    new EntryCodec.Refusal(
-                            Outcome.Reason.REFUSED,
-                            "the ID '" + id
-                                    + "' belongs to a call with another method or other arguments: repeat a call exactly as it was, and use a new ID only for a new call"));
-            return;
-        } else if (first.isPresent()) {
-            caller.ifPresent(waiting -> service.repeat(first.get(), waiting));
-            return;
-        }
-        boolean isStamped = called.millis().isPresent();
-        ServiceCall call = new ServiceCall(
-                index,
-                entry.sender(),
-                isStamped
-                        ? service.stamp(called.millis().getAsLong(), called.request())
-                        : ByteBuffer.wrap(ServiceOperation.copy(called.request())));
-        if (isStamped
-                && called.encoding().equals(service.descriptor().encoding())
-                && service.readers().ordered(call, caller)) {
-            return;
-        }
-        service.call(call, called.encoding(), called.round())
-                .ifPresentOrElse(why -> router.refuse(caller, token, why), () -> {
-                    if (!id.isEmpty()) {
-                        service.ids().add(id, index, checksum);
-                    }
-                    caller.ifPresent(waiting -> service.await(index, waiting));
-                });
-        if (service.checkBacklog()) {
+        service.admission()
+                .ordered(entry.sender(), call, caller)
+                .ifPresent(why -> router.refuse(caller, call.token(), why));
+        if (service.admission().checkBacklog()) {
             backlogged.add(service);
         }
     }
