@@ -128,12 +128,22 @@ public final class RenewableCertificate<T> {
         return rejection.isEmpty();
     }
 
+    /** Checks the certificate in use again, because {@link Source#fault} may have another answer now. */
+    public void checkAgain() {
+        fault = fault(current);
+    }
+
+    /** Returns why peers would deny the certificate in use, as a phrase such as "is for X". Never waits. */
+    public Optional<String> fault() {
+        return invalidity(current).or(() -> fault);
+    }
+
     /** Returns what is wrong now. Does not read the files, and never waits. */
     public List<Condition> conditions() {
         List<Condition> found = new ArrayList<>();
         String name = "the certificate from " + source.files().get(0);
         Loaded<T> used = current;
-        Optional<String> denied = invalidity(used).or(() -> fault);
+        Optional<String> denied = fault();
         if (denied.isPresent()) {
             found.add(new Condition(
                     Kind.CERTIFICATE_UNUSABLE,

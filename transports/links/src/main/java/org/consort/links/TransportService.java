@@ -12,6 +12,7 @@ import org.consort.internal.osgi.ManagedConfiguration;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.PostponedException;
 import org.consort.internal.osgi.Provider;
+import org.consort.links.transport.LinkTransport;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
@@ -157,6 +158,9 @@ public final class TransportService implements AutoCloseable {
 
     private void validate(Version next) {
         factory.validate(settings(next));
+        if (running.map(Running::transport).orElse(null) instanceof LinkTransport<?, ?> current) {
+            current.validateSuccessor(settings(next));
+        }
         running.filter(own -> !own.version.name.equals(next.name))
                 .flatMap(own -> find(OpenGroup.class, NAME_PROPERTY, own.version.name))
                 .ifPresent(group -> {

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.consort.Group;
+import org.consort.MemberId;
 import org.consort.Statistics;
 import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
@@ -19,6 +20,7 @@ import org.consort.links.LoopThreads;
 import org.consort.links.TransportCounters;
 import org.consort.links.transport.ChannelContext;
 import org.consort.links.transport.LinkTransport;
+import org.consort.spi.Settings;
 import org.consort.spi.ThreadRole;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
@@ -40,6 +42,9 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
     private final NettyLinkEventLoop listening;
     private final TcpListener listener;
     private final String address;
+
+    /** The name of this node, once a channel has been opened. */
+    private volatile Optional<MemberId> member = Optional.empty();
 
     /**
      * Binds the port.
@@ -105,8 +110,17 @@ final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
 
     @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
+        member = Optional.of(request.self());
         context.tls().ifPresent(tls -> tls.requireName(request.self()));
         return super.open(request, handler);
+    }
+
+    /** A new transport reads the TLS files again, so the rule of a renewal applies to it too. */
+    @Override
+    public void validateSuccessor(Settings next) {
+        if (context.tls().flatMap(Tls::fault).isEmpty()) {
+            TcpSettings.read(next).tls().ifPresent(files -> Tls.requireUsable(files, member));
+        }
     }
 
     /**

@@ -39,7 +39,7 @@ final class Tls {
     private final RenewableCertificate<Contexts> certificate;
 
     /** The name of this node, once a channel has been opened. */
-    private volatile Optional<String> member = Optional.empty();
+    private volatile Optional<String> member;
 
     /** The TLS contexts for new connections. */
     private record Contexts(Certificates certificates, SslContext dialling, SslContext accepting) {}
@@ -51,8 +51,25 @@ final class Tls {
      * @throws IllegalArgumentException if the files are not valid; the message gives the reason
      */
     Tls(TlsFiles files) {
-        this.certificate = new RenewableCertificate<>(new KeyStores(files), InstantSource.system());
+        this(files, Optional.empty());
         certificate.reportNew(Tls::log);
+    }
+
+    private Tls(TlsFiles files, Optional<String> member) {
+        this.member = member;
+        this.certificate = new RenewableCertificate<>(new KeyStores(files), InstantSource.system());
+    }
+
+    /**
+     * Checks the files as a renewal does.
+     *
+     * @throws IllegalArgumentException if peers would deny their certificate
+     */
+    static void requireUsable(TlsFiles files, Optional<MemberId> self) {
+        new Tls(files, self.map(MemberId::name)).fault().ifPresent(why -> {
+            throw new IllegalArgumentException("the certificate from " + files.keystore() + " " + why
+                    + ". The edit takes effect when the TLS files are usable");
+        });
     }
 
     private final class KeyStores implements RenewableCertificate.Source<Contexts> {
@@ -133,6 +150,11 @@ final class Tls {
         }
     }
 
+    /** Returns why peers would deny the certificate in use. */
+    Optional<String> fault() {
+        return certificate.fault();
+    }
+
     /** Returns what is wrong with this node's certificate. */
     List<Condition> conditions() {
         return certificate.conditions();
@@ -145,7 +167,11 @@ final class Tls {
      */
     void requireName(MemberId self) {
         member = Optional.of(self.name());
-        certificate.current().certificates.requireName(self.name());
+        Certificates own = certificate.current().certificates;
+        if (own.wrongName(self.name()).isPresent()) {
+            certificate.checkAgain();
+        }
+        own.requireName(self.name());
     }
 
     /** Returns the current key and certificates, for signing and verifying messages outside of TLS connections. */

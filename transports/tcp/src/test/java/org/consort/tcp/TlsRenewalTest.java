@@ -1,7 +1,9 @@
 package org.consort.tcp;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -13,12 +15,17 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.Group.Condition;
 import org.consort.Group.Condition.Kind;
 import org.consort.MemberId;
 import org.consort.certificates.Authority;
 import org.consort.internal.RenewableCertificate;
+import org.consort.spi.Settings;
+import org.consort.spi.transport.ChannelRequest;
+import org.consort.testkit.transport.Await;
+import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -61,6 +68,50 @@ class TlsRenewalTest {
         tls.renew();
         assertEquals(List.of(), tls.conditions());
         assertEquals(later.toString(), tls.statistics().text("tls.valid.until"));
+    }
+
+    @Test
+    void working_transport_accepts_no_successor_until_the_files_are_usable() throws IOException {
+        Settings settings = new Settings(
+                "transport tcp",
+                Map.of(
+                        "port", "0",
+                        "tls.keystore", files.keystore().toString(),
+                        "tls.truststore", files.truststore().toString(),
+                        "tls.password", files.password().toString()));
+        try (TcpTransport working = new TcpTransport(TcpSettings.read(settings))) {
+            working.open(
+                    new ChannelRequest("g", new MemberId("a", 1), 10_000, 50_000_000),
+                    new RecordingHandler(Await.real(20_000)));
+
+            Files.move(authority.member("b"), files.keystore(), StandardCopyOption.REPLACE_EXISTING);
+            assertStays(working, settings, "is for [b]");
+            Path foreign = new Authority(folder.resolve("other"), "other").member("a");
+            Files.move(foreign, files.keystore(), StandardCopyOption.REPLACE_EXISTING);
+            assertStays(working, settings, "trust store");
+            authority.member("a", as -> as.notAfter(now.minusSeconds(60)));
+            assertStays(working, settings, "expired at");
+            try (TcpTransport expired = new TcpTransport(TcpSettings.read(settings))) {
+                assertDoesNotThrow(() -> expired.validateSuccessor(settings), "it has nothing to lose");
+            }
+
+            authority.member("a");
+            assertDoesNotThrow(() -> working.validateSuccessor(settings));
+        }
+    }
+
+    private static void assertStays(TcpTransport transport, Settings next, String reason) {
+        Exception refusal = assertThrows(IllegalArgumentException.class, () -> transport.validateSuccessor(next));
+        assertTrue(refusal.getMessage().contains(reason), refusal::toString);
+    }
+
+    @Test
+    void certificate_of_another_node_is_unusable() {
+        Tls tls = new Tls(files);
+
+        assertThrows(IllegalArgumentException.class, () -> tls.requireName(new MemberId("b", 1)));
+
+        assertEquals(List.of(Kind.CERTIFICATE_UNUSABLE), kinds(tls.conditions()));
     }
 
     private static void assertRejected(Tls tls, String reason) {

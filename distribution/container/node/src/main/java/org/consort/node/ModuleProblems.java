@@ -10,10 +10,12 @@ import org.consort.Group;
 import org.consort.Health.Problem;
 import org.consort.host.ConsortNode;
 import org.consort.host.kernel.modules.WorkingModules.Rejection;
+import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.Provider;
 import org.consort.internal.osgi.RejectedModules;
 import org.consort.node.ServiceModuleRegistry.Installed;
 import org.consort.spi.model.ModelFactory;
+import org.consort.spi.transport.Transport;
 import org.osgi.framework.ServiceReference;
 
 /** Names the bundles whose modules the node's groups have rejected. Thread-safe. */
@@ -36,14 +38,25 @@ final class ModuleProblems implements RejectedModules {
         for (String group : new TreeSet<>(configuredGroups)) {
             for (Installed each : modules.installed()) {
                 rejection(group, each)
-                        .ifPresent(rejection -> found.add(each.provider()
-                                .rejected(
-                                        "in group '" + group + "', " + each.what(),
-                                        rejection.why(),
-                                        substitute(group, each))));
+                        .ifPresent(rejection -> found.add(certificateProblem(each)
+                                .orElseGet(() -> each.provider()
+                                        .rejected(
+                                                "in group '" + group + "', " + each.what(),
+                                                rejection.why(),
+                                                substitute(group, each)))));
             }
         }
         return found;
+    }
+
+    /** A transport with an unusable certificate would fail in any version, so its bundle is not to blame. */
+    private static Optional<Problem> certificateProblem(Installed module) {
+        return module.module() instanceof Transport transport
+                ? transport.conditions().stream()
+                        .filter(condition -> condition.kind() == Group.Condition.Kind.CERTIFICATE_UNUSABLE)
+                        .findFirst()
+                        .map(condition -> ProblemCode.CERTIFICATE_UNUSABLE.of(module.what(), condition.message()))
+                : Optional.empty();
     }
 
     @Override
