@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceRegistration;
 
 /** Tests the behaviour that {@code docs/guide/conditions.md} describes. */
@@ -107,6 +109,24 @@ class ConditionsTest extends ContainerFixture {
         a.register(List.of(Consumer.class), failing, Map.of("service.ranking", 2));
         a.add(Jars.conditional(folder, "printer", "1.5", "consort/test/leader/printer"));
         a.awaitOutput("consort:status", "printer: out of paper");
+    }
+
+    @Test
+    void singleton_that_hangs_in_its_activation_is_a_problem_until_that_returns() throws Exception {
+        EmbeddedContainer a = embed(singleHome());
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        Consumer<String> hanging = event -> released.join();
+        a.register(List.of(Consumer.class), hanging, Map.of());
+        try {
+            Bundle billing = a.add(Jars.conditional(folder, "billing", "1.5", "consort/test/leader/billing"));
+            a.awaitOutput("consort:status", "billing: its activation has not returned");
+
+            billing.uninstall();
+            a.awaitOutput("consort:status", "'consort/test/leader/billing' has to stop here");
+        } finally {
+            released.complete(null);
+        }
+        Await.until("no problem", () -> a.problems().equals("[]"), a::log);
     }
 
     private EmbeddedContainer start(TestHome home) throws Exception {

@@ -27,6 +27,9 @@ final class Candidacy {
     /** How long a singleton may run nowhere before that is a problem, so that a hand-over is none. */
     private static final Duration HAND_OVER = Duration.ofSeconds(2);
 
+    /** How long a singleton may take to start or to stop before that is a problem. */
+    static final Duration TRANSITION = Duration.ofSeconds(5);
+
     private static final Duration FIRST_RETRY = Duration.ofSeconds(5);
     private static final Duration LAST_RETRY = Duration.ofSeconds(60);
 
@@ -60,6 +63,7 @@ final class Candidacy {
 
     private final String id;
     private final Map<String, Failure> failures = new HashMap<>();
+    private final Map<String, Period> activations = new HashMap<>();
     private final Period vacancy = new Period();
     private final Period contest = new Period();
     private final Period outage = new Period();
@@ -149,10 +153,15 @@ final class Candidacy {
                 HAND_OVER,
                 nowNanos);
         List<Problem> found = new ArrayList<>();
+        activations
+                .keySet()
+                .retainAll(singletons.stream().map(Singleton::identity).toList());
         for (Singleton singleton : singletons) {
             String name = singleton.name();
             Failure failure = failures.get(singleton.identity());
-            if (lacksSomething(singleton)) {
+            if (isStuck(singleton, nowNanos)) {
+                found.add(stuck(name));
+            } else if (lacksSomething(singleton)) {
                 String text = name + ": " + singleton.cause() + ". The singleton of '" + id + "' ";
                 if (runsNowhere) {
                     found.add(ProblemCode.COMPONENT_WAITING.of(name, text + "runs nowhere"));
@@ -173,6 +182,20 @@ final class Candidacy {
             }
         }
         problems = List.copyOf(found);
+    }
+
+    private boolean isStuck(Singleton singleton, long nowNanos) {
+        return activations
+                .computeIfAbsent(singleton.identity(), identity -> new Period())
+                .lasts(singleton.state() == State.SATISFIED, TRANSITION, nowNanos);
+    }
+
+    /** The node does not resign: the component can't be deactivated now, so it might run beside its successor. */
+    private Problem stuck(String name) {
+        return ProblemCode.COMPONENT_WAITING.of(
+                name,
+                name + ": its activation has not returned for " + TRANSITION.toSeconds() + " s. The singleton of '" + id
+                        + "' runs nowhere, and can't move: see a thread dump, or restart this node");
     }
 
     private static boolean lacksSomething(Singleton singleton) {

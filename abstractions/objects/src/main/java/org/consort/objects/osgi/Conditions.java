@@ -87,6 +87,7 @@ public final class Conditions implements ListenerHook, ProblemSource {
             try {
                 changes.tryAcquire(polls ? POLL_MILLIS : Long.MAX_VALUE, TimeUnit.MILLISECONDS);
                 changes.drainPermits();
+                wantedIds.keySet().removeIf(Conditions::isOfStoppedBundle);
                 polls = !isClosed && !groups.isEmpty() && checkSingletons();
                 failure = null;
             } catch (InterruptedException | RuntimeException | Error e) {
@@ -94,6 +95,16 @@ public final class Conditions implements ListenerHook, ProblemSource {
                 polls = true;
                 failure = e;
             }
+        }
+    }
+
+    /** Felix removes the listeners that a stopped bundle has left behind, but does not tell the hooks. */
+    private static boolean isOfStoppedBundle(ListenerInfo listener) {
+        try {
+            listener.getBundleContext().getBundle();
+            return false;
+        } catch (IllegalStateException invalidContext) {
+            return true;
         }
     }
 

@@ -1,5 +1,6 @@
 package org.consort.objects.osgi;
 
+import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.consort.ConsortException;
 import org.consort.Group;
 import org.consort.GroupListener;
@@ -82,6 +82,10 @@ final class GroupConditions implements GroupListener, ProblemSource {
 
     private final Lock lock = new ReentrantLock();
     private final Map<String, Term> terms = new ConcurrentHashMap<>();
+
+    /** The elections whose terms are over while their components still run, with the time of that end. */
+    private final Map<String, Long> endingNanos = new ConcurrentHashMap<>();
+
     private final Map<String, Registration> candidates = new ConcurrentHashMap<>();
     private volatile CompletableFuture<Void> withdrawals = CompletableFuture.completedFuture(null);
     private volatile Optional<Problem> failure = Optional.empty();
@@ -254,7 +258,13 @@ final class GroupConditions implements GroupListener, ProblemSource {
             failed.await();
         } finally {
             over.complete(null);
-            Blocking.join(unregistered);
+            try {
+                Long endNanos = System.nanoTime();
+                endingNanos.put(election, endNanos);
+                unregistered.whenComplete((done, error) -> endingNanos.remove(election, endNanos));
+            } finally {
+                Blocking.join(unregistered);
+            }
         }
     }
 
@@ -273,7 +283,18 @@ final class GroupConditions implements GroupListener, ProblemSource {
 
     @Override
     public List<Problem> problems() {
-        return Stream.concat(failure.stream(), singletonProblems.stream()).toList();
+        List<Problem> found = new ArrayList<>(singletonProblems);
+        failure.ifPresent(found::add);
+        endingNanos.forEach((election, endNanos) -> {
+            if (System.nanoTime() - endNanos > Candidacy.TRANSITION.toNanos()) {
+                String id = id(group, "leader/" + election);
+                found.add(ProblemCode.COMPONENT_WAITING.of(
+                        id,
+                        "the singleton of '" + id + "' has to stop here, but its activation or deactivation does not"
+                                + " return, so it can't move: see a thread dump, or restart this node"));
+            }
+        });
+        return found;
     }
 
     /** Unregisters the conditions, so that their components stop while they can still use the group. */

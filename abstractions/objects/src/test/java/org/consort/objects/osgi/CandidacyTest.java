@@ -103,4 +103,20 @@ class CandidacyTest {
         }
         assertEquals(List.of(7, 17, 37), restarts);
     }
+
+    @Test
+    void activation_that_does_not_return_is_a_problem_and_keeps_the_leadership() {
+        pass(5, Leader.SELF, State.SATISFIED);
+        assertEquals(List.of(), candidacy.problems());
+
+        pass(1, Leader.SELF, State.SATISFIED);
+        assertEquals(
+                List.of("COMPONENT_WAITING"),
+                candidacy.problems().stream().map(Problem::code).toList());
+        assertTrue(candidacy.isCandidate());
+
+        pass(1, Leader.SELF, State.ACTIVE);
+        pass(5, Leader.SELF, State.SATISFIED);
+        assertEquals(List.of(), candidacy.problems());
+    }
 }
