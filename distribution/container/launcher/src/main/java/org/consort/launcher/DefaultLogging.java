@@ -5,6 +5,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
 import ch.qos.logback.classic.filter.ThresholdFilter;
+import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -12,21 +13,24 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.filter.Filter;
+import ch.qos.logback.core.joran.spi.JoranException;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import ch.qos.logback.core.spi.FilterReply;
+import ch.qos.logback.core.status.Status;
 import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
- * Configures the logging of a container whose {@code etc} has no {@code logback.xml}. Consort logs at level INFO and
- * above, and other libraries at WARN and above, to {@code log/consort.log} (ten files of 10 MB) and to the console. In
- * the background, only errors go to the console, because nothing truncates the file to which the console is redirected.
- * Reading the same configuration from a file would take a tenth of the startup time.
+ * Configures the logging of a container whose {@code etc} has no usable {@code logback.xml}. Consort logs at level INFO
+ * and above, and other libraries at WARN and above, to {@code log/consort.log} (ten files of 10 MB) and to the console.
+ * In the background, only errors go to the console, because nothing truncates the file to which the console is
+ * redirected. Reading the same configuration from a file would take a tenth of the startup time.
  */
 @ConfiguratorRank(ConfiguratorRank.CUSTOM_TOP_PRIORITY)
 public final class DefaultLogging extends ContextAwareBase implements Configurator {
@@ -38,12 +42,22 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
     /** The system property that names {@code etc/logback.xml}. */
     static final String FILE_PROPERTY = "logback.configurationFile";
 
+    /** The system property through which the shell's bundle learns why that file is not used. */
+    private static final String MISTAKE_PROPERTY = "consort.logging.mistake";
+
     @Override
     public ExecutionStatus configure(LoggerContext context) {
         String file = System.getProperty(FILE_PROPERTY);
         String home = System.getProperty("consort.home");
-        if (home == null || (file != null && Files.exists(Path.of(file)))) {
+        if (home == null) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        } else if (file != null && Files.exists(Path.of(file))) {
+            Optional<String> mistake = apply(file, context);
+            if (mistake.isEmpty()) {
+                return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+            }
+            context.reset();
+            System.setProperty(MISTAKE_PROPERTY, file + " is not used: " + mistake.get());
         }
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
@@ -58,6 +72,27 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         }
         root.addAppender(started(console, "console", "%d{HH:mm:ss.SSS} %-5level %msg%n%ex{short}"));
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Applies a Logback configuration, and returns its first mistake. */
+    private static Optional<String> apply(String file, LoggerContext context) {
+        JoranConfigurator configurator = new JoranConfigurator();
+        configurator.setContext(context);
+        Optional<String> thrown = Optional.empty();
+        try {
+            configurator.doConfigure(file);
+        } catch (JoranException e) {
+            thrown = Optional.of(String.valueOf(e.getMessage()));
+        }
+        Optional<String> last = thrown;
+        return context.getStatusManager().getCopyOfStatusList().stream()
+                .filter(status -> status.getLevel() == Status.ERROR)
+                .map(status -> status.getMessage()
+                        + (status.getThrowable() == null
+                                ? ""
+                                : " (" + status.getThrowable().getMessage() + ")"))
+                .findFirst()
+                .or(() -> last);
     }
 
     private OutputStreamAppender<ILoggingEvent> file(Path folder) {

@@ -56,6 +56,14 @@ public final class FrameworkProblems implements ProblemSource {
         // Check the wiring here although the node reports it too, because stale wiring may hide the node's services
         // from this bundle.
         StaleWiring.find(context).ifPresent(text -> found.add(ProblemCode.REFRESH_NEEDED.of("container", text)));
+        String logging = context.getProperty("consort.logging.mistake");
+        if (logging != null) {
+            found.add(
+                    ProblemCode.CONFIGURATION_REJECTED.of(
+                            "etc/logback.xml",
+                            logging
+                                    + ". The node uses its built-in logging: correct or delete the file, and restart the node"));
+        }
         String home = context.getProperty("consort.home");
         if (home != null) {
             List<String> pids =

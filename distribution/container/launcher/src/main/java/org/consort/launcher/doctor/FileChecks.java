@@ -22,6 +22,7 @@ import org.consort.host.JvmNodeFactory;
 import org.consort.internal.PrivateFile;
 import org.consort.internal.TokenFile;
 import org.consort.internal.osgi.ConfigurationText;
+import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.node.GroupConfiguration;
 import org.consort.node.NodeConfigurationReader;
@@ -43,10 +44,11 @@ final class FileChecks {
         this.node = node;
     }
 
-    static List<Finding> read(CheckedNode node) throws IOException {
+    static List<Finding> read(CheckedNode node) throws IOException, InterruptedException {
         FileChecks files = new FileChecks(node);
         files.checkSpace();
         files.checkSyntax();
+        files.found.addAll(JvmOptions.check(ContainerProcess.userOptions(node.home())));
         files.names();
         files.secrets();
         files.loopback();
@@ -135,8 +137,8 @@ final class FileChecks {
     }
 
     /**
-     * Checks the syntax of the files that the launcher reads. With errors in them, the container does not start or logs
-     * nothing.
+     * Checks the syntax of the files that the launcher reads. With errors in them, the container does not start, or
+     * ignores them.
      */
     private void checkSyntax() throws IOException {
         Path etc = node.home().resolve("etc");
@@ -155,8 +157,8 @@ final class FileChecks {
                 builder.parse(logging.toFile());
             } catch (SAXException | ParserConfigurationException e) {
                 found.add(new Finding(
-                        "etc/logback.xml can't be read, so the container logs nothing: " + e.getMessage(),
-                        "correct it, or copy the one from the distribution"));
+                        "etc/logback.xml can't be read, so a start would ignore it: " + e.getMessage(),
+                        "correct it, or delete it to use the built-in logging"));
             }
         }
     }

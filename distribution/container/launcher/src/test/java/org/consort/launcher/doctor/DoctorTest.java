@@ -187,7 +187,24 @@ class DoctorTest {
         assertFinds("container.properties can't be read");
         Files.delete(properties);
         Files.writeString(home.resolve("etc/logback.xml"), "<configuration><appender></configuration>");
-        assertFinds("logback.xml can't be read", "logs nothing");
+        assertFinds("logback.xml can't be read", "delete it");
+    }
+
+    @Test
+    void reports_jvm_options_that_prevent_a_start() throws Exception {
+        String address = freeAddress();
+        node(address, address);
+        Path options = Files.writeString(home.resolve("etc/jvm.options"), "-Xmxx1g");
+        assertFinds("-Xmxx1g", "etc/jvm.options");
+        Files.writeString(options, "-XX:+UseNoSuchGC");
+        assertFinds("UseNoSuchGC");
+        Files.writeString(options, "-Da=b Xmx1g");
+        assertFinds("'Xmx1g' is not a JVM option");
+
+        Path log = home.resolve("gc.log");
+        Files.writeString(options, "-Xms900g -Xlog:gc:" + log + " --add-opens java.base/java.io=ALL-UNNAMED # big");
+        assertEquals("", findings());
+        assertFalse(Files.exists(log));
     }
 
     @Test
