@@ -7,8 +7,11 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.text.DecimalFormatSymbols;
 import java.util.Comparator;
 import java.util.Hashtable;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.Stream;
@@ -20,9 +23,14 @@ import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkEvent;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.launch.FrameworkFactory;
+import org.slf4j.LoggerFactory;
 
 /** An OSGi framework with the distribution's bundles, from its start to its graceful stop. */
 public final class Container {
+
+    /** The bundles without which a container can't say what is wrong with it. */
+    private static final List<String> ESSENTIAL =
+            List.of("org.apache.felix.configadmin", "org.apache.felix.scr", "consort-commands", "consort-shell");
 
     private final ContainerHome home;
 
@@ -34,7 +42,8 @@ public final class Container {
      * Runs a container. The system properties {@code consort.base} and {@code consort.home} name the distribution and
      * the home.
      */
-    public static void main(String[] arguments) throws BundleException, InterruptedException {
+    public static void main(String[] arguments) throws InterruptedException {
+        useAsciiDigits();
         try {
             ContainerHome home = ContainerHome.fromSystemProperties();
             home.createFolders();
@@ -50,6 +59,18 @@ public final class Container {
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             System.err.println("consort: " + e.getMessage());
             System.exit(1);
+        } catch (BundleException | RuntimeException | LinkageError e) {
+            // The framework's threads would keep the process alive, and its probes would say that it is starting.
+            System.err.println("consort: the container can't start: " + e);
+            LoggerFactory.getLogger(Container.class).error("the container can't start", e);
+            System.exit(1);
+        }
+    }
+
+    /** Felix formats the version of Java with the default locale, and can't parse it if that has other digits. */
+    private static void useAsciiDigits() {
+        if (DecimalFormatSymbols.getInstance().getZeroDigit() != '0') {
+            Locale.setDefault(Locale.Category.FORMAT, Locale.ROOT);
         }
     }
 
@@ -76,12 +97,34 @@ public final class Container {
         installBundles(framework, late.levelBefore());
         late.offer();
         framework.start();
+        requireEssentialBundles(framework);
         System.out.println("consort: bundles started after " + (System.nanoTime() - began) / 1_000_000 + " ms");
         FrameworkEvent end;
         do {
             end = framework.waitForStop(0);
         } while (end.getType() == FrameworkEvent.STOPPED_UPDATE);
         return end.getType() == FrameworkEvent.ERROR ? 1 : 0;
+    }
+
+    /** The framework only logs that a bundle does not start. A second attempt throws the reason. */
+    private void requireEssentialBundles(Framework framework) {
+        try {
+            for (Bundle bundle : framework.getBundleContext().getBundles()) {
+                if (ESSENTIAL.contains(String.valueOf(bundle.getSymbolicName()))
+                        && bundle.getLocation().startsWith("reference:")
+                        && bundle.getState() != Bundle.ACTIVE) {
+                    bundle.start(Bundle.START_ACTIVATION_POLICY);
+                }
+            }
+        } catch (BundleException | RuntimeException e) {
+            if (framework.getState() == Bundle.ACTIVE) {
+                String why = "the container can't start, because an essential bundle does not: " + e.getMessage()
+                        + ". Check etc/container.properties and the JVM options, or delete "
+                        + home.folder().resolve("cache");
+                LoggerFactory.getLogger(Container.class).error("{}", why);
+                throw new IllegalStateException(why, e);
+            }
+        }
     }
 
     private void init(Framework framework) {

@@ -237,7 +237,8 @@ record Lifecycle(Path base, Path home) {
             throw new CommandException(
                     CommandException.ERROR,
                     "pid " + pid + " is running in " + home
-                            + ", but its shell is not available: it may still be starting; see " + log());
+                            + ", but its shell is not available: it may still be starting; see " + log() + " and "
+                            + home.resolve("log/console.log"));
         }
         return socket;
     }
