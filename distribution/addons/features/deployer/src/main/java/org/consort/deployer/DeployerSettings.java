@@ -58,6 +58,16 @@ final class DeployerSettings {
         return Path.of(Objects.requireNonNullElse(context.getProperty("consort.home"), ""));
     }
 
+    boolean isSameAs(DeployerSettings other) {
+        return settings.values().equals(other.settings.values());
+    }
+
+    /** Throws the reason if a repository or the truststore can't be used. Contacts no repository. */
+    void validate() {
+        repositories().forEach(MavenRepositories::check);
+        signatures();
+    }
+
     /** Returns the Maven repositories, in the order in which they are searched. */
     List<URI> repositories() {
         if (!settings.values().containsKey("repositories")) {

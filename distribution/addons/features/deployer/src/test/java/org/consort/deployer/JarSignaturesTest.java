@@ -1,5 +1,8 @@
 package org.consort.deployer;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.netty.pkitesting.CertificateBuilder;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.JarFile;
 import java.util.zip.ZipEntry;
@@ -93,6 +97,21 @@ class JarSignaturesTest extends EmbeddedFelix {
 
         files.put("meta-inf/manifest.mf", original);
         assertRefused(TestJar.zip(files), "is refused");
+    }
+
+    @Test
+    void settings_with_which_a_deployment_would_fail_are_a_problem() throws IOException {
+        SettingsCheck check = new SettingsCheck(context, admin);
+        assertEquals(List.of(), check.problems());
+
+        for (String[] wrong : new String[][] {
+            {"repositorys", "x", "closest match: 'repositories'"},
+            {"repositories", "htps:/x", "invalid repository"},
+            {"truststore", "absent.p12", "absent.p12 can't be read"},
+        }) {
+            configure(Map.of(wrong[0], wrong[1]));
+            assertTrue(check.problems().toString().contains(wrong[2]), check.problems()::toString);
+        }
     }
 
     @Test
