@@ -6,7 +6,9 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.consort.spi.Settings;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
 /** The file from which Apache Felix File Install creates an OSGi configuration. */
@@ -61,7 +63,17 @@ public record ConfigurationFile(BundleContext context, Path path) {
         return Files.exists(path) && path.toFile().length() == 0;
     }
 
+    /** Returns true if this is the bundle that reads the files. */
+    public static boolean isFileInstall(Bundle bundle) {
+        return "org.apache.felix.fileinstall".equals(bundle.getSymbolicName());
+    }
+
     PostponedException unread() {
+        if (Stream.of(context.getBundles())
+                .filter(ConfigurationFile::isFileInstall)
+                .noneMatch(bundle -> bundle.getState() == Bundle.ACTIVE)) {
+            return new PostponedException("File Install, which is stopped: start its bundle");
+        }
         return new PostponedException(
                 Files.notExists(path)
                         ? "File Install to notice its deletion. If that lasts, restore the file, or restart the container"

@@ -6,6 +6,7 @@ import static org.consort.Health.Severity.NOT_LIVE;
 import static org.consort.Health.Severity.NOT_READY;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -134,7 +135,29 @@ class HealthTest extends ContainerFixture {
         for (Kind kind : Kind.values()) {
             cases.add(new Case(kind.name(), kind.name(), kind.severity(), () -> raise(kind)));
         }
-        return cases.stream().map(each -> DynamicTest.dynamicTest(each.name(), () -> check(each)));
+        return Stream.concat(
+                cases.stream().map(each -> DynamicTest.dynamicTest(each.name(), () -> check(each))),
+                Stream.of(DynamicTest.dynamicTest("stopped bundles are named", this::namesStoppedBundles)));
+    }
+
+    /** These bundles take the probes or the group with them, so the surfaces can't be compared. */
+    private void namesStoppedBundles() throws Exception {
+        try (AutoCloseable unused = stop("consort-metrics")) {
+            Await.until(
+                    "the API names the bundle",
+                    () -> get("/v1/health").body().contains("bundle consort-metrics is stopped"),
+                    container::log);
+        }
+        try (AutoCloseable unused = stop("consort-tcp")) {
+            String problems = container.problems();
+            assertTrue(problems.contains("bundle consort-tcp is stopped"), problems);
+            assertFalse(problems.contains("CONFIGURATION_REJECTED"), problems);
+        }
+        container.awaitOutput("consort:status --json", "\"healthy\":true");
+        stop("org.apache.felix.fileinstall");
+        assertTrue(container.problems().contains("fileinstall is stopped"), container.problems());
+        edit("group-test", "workers = 5");
+        assertTrue(container.problems().contains("File Install, which is stopped"), container.problems());
     }
 
     private boolean isServing() throws Exception {

@@ -1,17 +1,26 @@
 package org.consort.shell;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.consort.Health.Problem;
 import org.consort.internal.NameSuggestions;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
+import org.consort.spi.Settings;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
@@ -26,6 +35,7 @@ final class ConfigurationProblems {
     /** Matches the factory PIDs of Consort's core, each of which may have several configurations. */
     private static final Pattern MANY = Pattern.compile("org\\.consort\\.(group|transport\\.\\w+)");
 
+    private final BundleContext context;
     private final List<Configuration> all;
     private final Set<String> known = new TreeSet<>();
     private final Set<String> factories = new HashSet<>();
@@ -34,9 +44,11 @@ final class ConfigurationProblems {
 
     /** Compares Consort's configurations with the components that should receive them. */
     ConfigurationProblems(
+            BundleContext context,
             List<Configuration> all,
             Collection<ComponentDescriptionDTO> descriptions,
             List<ComponentConfigurationDTO> components) {
+        this.context = context;
         this.all = all;
         for (ComponentDescriptionDTO description : descriptions) {
             List<String> pids = List.of(description.configurationPid);
@@ -64,9 +76,8 @@ final class ConfigurationProblems {
     List<Problem> found() {
         List<Problem> found = new ArrayList<>();
         for (Configuration each : all) {
-            undelivered(each).ifPresent(found::add);
+            unused(each).or(() -> undelivered(each)).ifPresent(found::add);
             misnamed(each).ifPresent(found::add);
-            unused(each).ifPresent(found::add);
         }
         missingNode().ifPresent(found::add);
         return found;
@@ -111,12 +122,42 @@ final class ConfigurationProblems {
 
     private Optional<Problem> unused(Configuration configuration) {
         String pid = configuration.getFactoryPid() == null ? configuration.getPid() : configuration.getFactoryPid();
-        return known.contains(pid)
-                ? Optional.empty()
-                : Optional.of(ProblemCode.CONFIGURATION_REJECTED.of(
-                        "configuration '" + pid + "'",
-                        "configuration '" + pid + "' is not used by any component; closest match: "
-                                + String.join(", ", NameSuggestions.to(pid, known))));
+        if (known.contains(pid)) {
+            return Optional.empty();
+        }
+        String name = "configuration '" + pid + "'";
+        return Optional.of(Stream.of(context.getBundles())
+                .filter(bundle -> bundle.getState() != Bundle.ACTIVE && declares(bundle, pid))
+                .map(bundle -> "bundle " + bundle.getSymbolicName())
+                .map(bundle -> ProblemCode.BUNDLE_INACTIVE.of(
+                        bundle, bundle + " is stopped, so " + name + " has no effect: start the bundle"))
+                .findFirst()
+                .orElseGet(() -> ProblemCode.CONFIGURATION_REJECTED.of(
+                        name,
+                        name + " is not used by any component; closest match: "
+                                + String.join(", ", NameSuggestions.to(pid, known)))));
+    }
+
+    /** Reads a bundle's component descriptions, because Declarative Services knows only those of active bundles. */
+    private static boolean declares(Bundle bundle, String pid) {
+        try {
+            for (String path :
+                    Settings.items(Objects.toString(bundle.getHeaders("").get("Service-Component"), ""))) {
+                URL description = bundle.getEntry(path);
+                if (description != null) {
+                    try (InputStream in = description.openStream()) {
+                        if (new String(in.readAllBytes(), StandardCharsets.UTF_8)
+                                .contains("configuration-pid=\"" + pid + "\"")) {
+                            return true;
+                        }
+                    }
+                }
+            }
+            return false;
+        } catch (IOException | IllegalStateException e) {
+            // The bundle is being updated or uninstalled.
+            return false;
+        }
     }
 
     /**

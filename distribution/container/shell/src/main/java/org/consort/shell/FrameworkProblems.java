@@ -52,7 +52,7 @@ public final class FrameworkProblems implements ProblemSource {
                 .toList();
         components.forEach(component -> ComponentProblems.of(component).ifPresent(found::add));
         List<Configuration> configurations = configurations();
-        found.addAll(new ConfigurationProblems(configurations, descriptions, components).found());
+        found.addAll(new ConfigurationProblems(context, configurations, descriptions, components).found());
         // Check the wiring here although the node reports it too, because stale wiring may hide the node's services
         // from this bundle.
         StaleWiring.find(context).ifPresent(text -> found.add(ProblemCode.REFRESH_NEEDED.of("container", text)));

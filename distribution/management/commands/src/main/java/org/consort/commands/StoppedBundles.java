@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.consort.Health.Problem;
+import org.consort.internal.osgi.ConfigurationFile;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
 import org.osgi.framework.Bundle;
@@ -40,13 +41,20 @@ final class StoppedBundles {
                 .filter(bundle -> bundle.getState() == Bundle.RESOLVED
                         && bundle.adapt(BundleStartLevel.class).getStartLevel() <= level
                         && !bundle.getLocation().startsWith("feature:")
-                        && (provides(bundle, CHECKS) || runsPart(bundle))
+                        && (provides(bundle, CHECKS) || runsPart(bundle) || ConfigurationFile.isFileInstall(bundle))
                         && !isReplaced(bundle, context))
-                .map(bundle -> "bundle " + bundle.getSymbolicName())
-                .map(name -> ProblemCode.BUNDLE_INACTIVE.of(
-                        name,
-                        name + " is stopped, so its services and health checks are missing: start or uninstall it"))
+                .map(StoppedBundles::problem)
                 .toList();
+    }
+
+    private static Problem problem(Bundle bundle) {
+        String name = "bundle " + bundle.getSymbolicName();
+        return ProblemCode.BUNDLE_INACTIVE.of(
+                name,
+                name + " is stopped, so "
+                        + (ConfigurationFile.isFileInstall(bundle)
+                                ? "changed files have no effect: start it"
+                                : "its services and health checks are missing: start or uninstall it"));
     }
 
     /** Protocols, transports and models do not count, because a group that needs one reports it. */
@@ -54,7 +62,6 @@ final class StoppedBundles {
         Dictionary<String, String> headers = bundle.getHeaders("");
         return String.valueOf(bundle.getSymbolicName()).startsWith("consort-")
                 && headers.get("Service-Component") != null
-                && !String.valueOf(headers.get(Constants.IMPORT_PACKAGE)).contains("org.consort.spi.transport")
                 && !provides(bundle, AvailableModules.SERVICES);
     }
 

@@ -21,11 +21,16 @@ final class RunningChecks {
     static final String RENEW =
             "replace the files; a running node reads them within ten seconds. See docs/operations/tls.md";
 
+    private static final String START_BUNDLE =
+            "start the bundle: 'consort shell lb' shows its ID, and 'consort shell felix:start ID' starts it";
     private static final String BRING_BACK =
             "bring the missing nodes back: start them, or repair their network or disks; see docs/operations/blocked-groups.md";
 
     /** Pairs of a substring of a reported problem and the remedy for that problem. The first match is used. */
     private static final List<List<String>> REMEDIES = List.of(
+            List.of(" is stopped, so ", START_BUNDLE),
+            List.of("File Install, which is stopped", START_BUNDLE),
+            List.of("logback.xml is not used", "correct or delete that file, and restart the node"),
             List.of("same name as this node", "give each node a unique name in etc/org.consort.node.cfg"),
             List.of("wire version", "run the same version on both nodes: put the newer bundles into deploy/"),
             List.of(
