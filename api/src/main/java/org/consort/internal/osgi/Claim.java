@@ -46,6 +46,9 @@ public final class Claim implements ProblemSource, AutoCloseable {
     private volatile Optional<Object> running = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
 
+    /** Whether the failure lies in the bundle's own classes. */
+    private volatile boolean isBroken;
+
     /**
      * Publishes the claim.
      *
@@ -112,6 +115,7 @@ public final class Claim implements ProblemSource, AutoCloseable {
     /** Records that this bundle runs the given object. */
     public void opened(Object object) {
         running = Optional.of(object);
+        isBroken = false;
         failure = Optional.empty();
         publish(State.OPEN);
     }
@@ -124,6 +128,7 @@ public final class Claim implements ProblemSource, AutoCloseable {
 
     /** Records that this bundle runs nothing because of a failure, so that a lower version may try. */
     public void failed(Throwable cause) {
+        isBroken = cause instanceof LinkageError;
         failure = Optional.of("it has thrown " + cause);
         closed();
     }
@@ -163,17 +168,21 @@ public final class Claim implements ProblemSource, AutoCloseable {
         }
     }
 
-    /** Reports this bundle if it has failed where a lower version works. Otherwise, the cause may lie elsewhere. */
+    /**
+     * Reports this bundle if its classes are broken, or if it has failed where a lower version works. Otherwise, the
+     * cause may lie elsewhere.
+     */
     @Override
     public List<Problem> problems() {
-        return failure
-                .flatMap(why -> rivals().stream()
-                        .filter(rival ->
-                                rival.state == State.OPEN && Provider.PREFERENCE.compare(own, rival.provider) < 0)
-                        .findFirst()
-                        .map(rival -> own.rejected(what, why, Optional.of(rival.provider))))
-                .stream()
-                .toList();
+        Optional<String> why = failure;
+        if (why.isEmpty()) {
+            return List.of();
+        }
+        Optional<Provider> instead = rivals().stream()
+                .filter(rival -> rival.state == State.OPEN && Provider.PREFERENCE.compare(own, rival.provider) < 0)
+                .map(Rival::provider)
+                .findFirst();
+        return isBroken || instead.isPresent() ? List.of(own.rejected(what, why.get(), instead)) : List.of();
     }
 
     /** Withdraws the claim. The bundle must have closed what it ran. */

@@ -32,6 +32,9 @@ class HighestVersionTest extends ContainerFixture {
                 Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "2.0", folder));
         assertRejected(a, "consort-tcp", Jars.broken("consort-tcp", "TcpListener", folder));
         assertRejected(a, "consort-tcp", Jars.broken("consort-tcp", "TcpChannel", folder));
+        // A single node never loads this class.
+        assertRejected(a, "consort-tcp", Jars.without("consort-tcp", "org.consort.tcp.TcpOutboundLink", folder));
+        assertRejected(a, "consort-ring", Jars.without("consort-ring", "org.consort.ring.Probe", folder));
 
         for (String name : new String[] {"consort-memory", "consort-tcp"}) {
             a.add(version(Jars.of(name), "0.1.2"));

@@ -10,6 +10,7 @@ import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -224,7 +225,17 @@ final class Jars {
                 of(bundle),
                 folder.resolve("without-" + simpleName + ".jar"),
                 Map.of("Bundle-Version", "0.1.1"),
-                (name, bytes) -> name.endsWith("/" + simpleName + ".class") ? new byte[0] : bytes);
+                (name, bytes) ->
+                        name.endsWith("/" + simpleName + ".class") ? Arrays.copyOf(bytes, bytes.length + 1) : bytes);
+    }
+
+    /** Returns version 0.1.1 of a bundle, which lacks one class. */
+    static Path without(String bundle, String className, Path folder) throws IOException {
+        Path jar = with(of(bundle), folder.resolve("lacks-" + className + ".jar"), Map.of("Bundle-Version", "0.1.1"));
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+            Files.delete(content.getPath(className.replace('.', '/') + ".class"));
+        }
+        return jar;
     }
 
     /** Returns a copy of a bundle in which these manifest headers are set. An empty value clears a header. */

@@ -9,6 +9,7 @@ import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.Claim;
 import org.consort.internal.osgi.ManagedConfiguration;
+import org.consort.internal.osgi.ModuleClasses;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.PostponedException;
 import org.consort.internal.osgi.Provider;
@@ -157,6 +158,7 @@ public final class TransportService implements AutoCloseable {
     }
 
     private void validate(Version next) {
+        ModuleClasses.check(factory.getClass());
         factory.validate(settings(next));
         if (running.map(Running::transport).orElse(null) instanceof LinkTransport<?, ?> current) {
             current.validateSuccessor(settings(next));

@@ -2,6 +2,7 @@ package org.consort.node;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,6 +18,7 @@ import org.consort.Health.Problem;
 import org.consort.host.kernel.modules.InstalledProtocol;
 import org.consort.host.kernel.modules.ModuleRegistry;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.osgi.ModuleClasses;
 import org.consort.internal.osgi.Provider;
 import org.consort.spi.model.ModelFactory;
 import org.consort.spi.protocol.ProtocolFactory;
@@ -63,8 +65,10 @@ final class ServiceModuleRegistry implements ModuleRegistry {
     /** The installed modules, in order of preference. */
     private final List<Installed> installed = new ArrayList<>();
 
-    /** The services that can't even say what they are. */
-    private final Map<ServiceReference<?>, Problem> unusable = new ConcurrentHashMap<>();
+    private record Unusable(Provider provider, String what, String why) {}
+
+    /** The services that lack a class, or can't even say what they are. */
+    private final Map<ServiceReference<?>, Unusable> unusable = new ConcurrentHashMap<>();
 
     private final CopyOnWriteArrayList<Watcher> watchers = new CopyOnWriteArrayList<>();
 
@@ -100,6 +104,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     void add(ProtocolFactory factory, ServiceReference<?> service) {
         add(service, "the protocol", provider -> {
+            ModuleClasses.check(factory.getClass());
             ProtocolFactory protocol = new InstalledProtocol(factory, provider.toString());
             return new Installed(service, protocol, protocol.type(), provider);
         });
@@ -117,6 +122,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
             return;
         }
         add(service, "the model", provider -> {
+            ModuleClasses.check(model.getClass());
             Objects.requireNonNull(model.type(), "type");
             Objects.requireNonNull(model.wire(), "wire");
             return new Installed(service, model, Objects.requireNonNull(model.name(), "name"), provider);
@@ -130,7 +136,7 @@ final class ServiceModuleRegistry implements ModuleRegistry {
             module = read.apply(provider);
         } catch (RuntimeException | LinkageError e) {
             LOG.error("CONSORT-H119 {} of {} has failed, and is not used", what, provider, e);
-            unusable.put(service, provider.rejected(what, "it has thrown " + e, Optional.empty()));
+            unusable.put(service, new Unusable(provider, what, "it has thrown " + e));
             return;
         }
         synchronized (this) {
@@ -163,7 +169,15 @@ final class ServiceModuleRegistry implements ModuleRegistry {
 
     /** Returns the problems of the services that have failed before they were installed. */
     Map<ServiceReference<?>, Problem> unusable() {
-        return Map.copyOf(unusable);
+        Map<ServiceReference<?>, Problem> problems = new HashMap<>();
+        unusable.forEach((service, each) -> {
+            Optional<Provider> instead = installed().stream()
+                    .map(Installed::provider)
+                    .filter(other -> other.name().equals(each.provider.name()) && !other.equals(each.provider))
+                    .findFirst();
+            problems.put(service, each.provider.rejected(each.what, each.why, instead));
+        });
+        return problems;
     }
 
     /** Notifies the watchers of a change, other than a change of the modules, that groups may be waiting for. */
