@@ -23,6 +23,8 @@ public record Provider(String name, Version version, long id) {
     public static final Comparator<Provider> PREFERENCE =
             Comparator.comparing(Provider::version).reversed().thenComparingLong(Provider::id);
 
+    private static final String REMEDY = "Correct or uninstall the bundle, or restart it to try again";
+
     /**
      * Describes a bundle.
      *
@@ -46,7 +48,16 @@ public record Provider(String name, Version version, long id) {
                 what + " of " + this + " is not used: " + why + ". "
                         + instead.map(other -> "The node uses " + other + " instead. ")
                                 .orElse("")
-                        + "Correct or uninstall the bundle, or restart it to try again");
+                        + REMEDY);
+    }
+
+    /** Returns the reason if the problem is that this bundle was {@linkplain #rejected rejected}. */
+    public Optional<String> rejectionIn(Problem problem) {
+        String marker = " of " + this + " is not used: ";
+        int at = problem.message().indexOf(marker);
+        return at >= 0 && problem.code().equals(ProblemCode.BUNDLE_REJECTED.name())
+                ? Optional.of(problem.message().substring(at + marker.length()).replace(". " + REMEDY, ""))
+                : Optional.empty();
     }
 
     @Override

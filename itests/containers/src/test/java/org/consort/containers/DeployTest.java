@@ -68,6 +68,41 @@ class DeployTest extends ContainerFixture {
         }
     }
 
+    @Test
+    void update_that_the_node_rejects_is_rolled_back_to_the_previous_version() throws Exception {
+        TestHome home = singleHome();
+        EmbeddedContainer a = embed(home);
+        a.awaitMembers(1);
+        a.shell("consort:db create stock");
+        a.awaitOutput("consort:db put stock lamps kept", "REVISION");
+        String shipped = a.bundle(NAME).getVersion().toString();
+
+        assertRolledBack(a, home, NAME, shipped, Jars.broken(NAME, "RingProtocol", folder));
+        assertRolledBack(
+                a, home, "consort-database", shipped, Jars.broken("consort-database", "DatabaseModel", folder));
+        home.deploy(Jars.with(Jars.of("consort-tcp"), folder.resolve("tcp.jar"), Map.of("Bundle-Version", "0.2.0")));
+        Await.until("the update", () -> a.bundle("consort-tcp").getVersion().getMinor() == 2, a::log);
+        assertRolledBack(
+                a,
+                home,
+                "consort-tcp",
+                "0.2.0",
+                Jars.without("consort-tcp", "org.consort.tcp.TcpOutboundLink", folder));
+
+        a.awaitOutput("consort:db get stock lamps", "kept");
+    }
+
+    private static void assertRolledBack(EmbeddedContainer a, TestHome home, String name, String version, Path jar)
+            throws Exception {
+        home.deploy(jar);
+        Await.until(
+                "the rollback of " + name,
+                () -> a.deployProblems().toString().contains(jar.getFileName() + " is rolled back")
+                        && a.bundle(name).getVersion().toString().equals(version),
+                a::log);
+        a.awaitOutput("consort:db put stock shelves one", "REVISION");
+    }
+
     /** Uses the unmodified distribution, because the start order decides which bundle manages {@code deploy/}. */
     @Test
     void jar_present_in_deploy_at_startup_overrides_the_shipped_bundle_until_the_jar_is_deleted() throws Exception {

@@ -11,26 +11,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Stream;
 import org.apache.felix.fileinstall.ArtifactInstaller;
 import org.consort.Health.Problem;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.osgi.ProblemCode;
 import org.consort.internal.osgi.ProblemSource;
+import org.consort.internal.osgi.Provider;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
 import org.slf4j.Logger;
 
 /**
  * Installs the jars in {@code deploy/}, which File Install watches. If a jar contains the same or a newer version of an
  * installed bundle, that bundle is updated, and gets its original version back when the file is deleted. Any other jar
  * is installed as a new bundle. If a jar is broken, or does not resolve or start, nothing changes, and {@code status}
- * reports it.
+ * reports it. If the node rejects an update during its {@link Probation}, the previous version comes back.
  */
 @Component(
         service = {ArtifactInstaller.class, DeployFolder.class, ProblemSource.class},
@@ -43,7 +48,13 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
 
     private final BundleContext context;
     private final Path copies;
-    private final Map<String, String> problems = new ConcurrentSkipListMap<>();
+    private final Map<String, Problem> problems = new ConcurrentSkipListMap<>();
+
+    /** Keeps a rollback from overlapping with File Install's calls. */
+    private final Lock lock = new ReentrantLock();
+
+    /** The latest update of each bundle, by its name. */
+    private final Map<String, Probation> probations = new ConcurrentHashMap<>();
 
     /** Called by Declarative Services. */
     @Activate
@@ -51,6 +62,12 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
         this.context = context;
         this.copies = Files.createDirectories(context.getDataFile("deployed").toPath());
         uninstallDeleted();
+    }
+
+    /** Ends the probations. */
+    @Deactivate
+    public void close() {
+        probations.keySet().forEach(this::endProbation);
     }
 
     /**
@@ -76,9 +93,7 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
 
     @Override
     public List<Problem> problems() {
-        return problems.entrySet().stream()
-                .map(each -> ProblemCode.BUNDLE_INACTIVE.of(each.getKey(), each.getValue()))
-                .toList();
+        return List.copyOf(problems.values());
     }
 
     @Override
@@ -96,6 +111,7 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
     public void update(File artifact) {
         Path jar = artifact.toPath();
         String file = artifact.getName();
+        lock.lock();
         try {
             JarHeader header = JarHeader.read(jar);
             deploy(jar, header);
@@ -103,9 +119,11 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
             problems.remove(file);
         } catch (IOException | BundleException | RuntimeException e) {
             String why = "deploy/" + file + " was not installed: " + reason(e) + "; the running bundles are unchanged";
-            problems.put(file, why);
+            problems.put(file, ProblemCode.BUNDLE_INACTIVE.of(file, why));
             LOG.error("{}", why);
             LOG.debug("", e);
+        } finally {
+            lock.unlock();
         }
     }
 
@@ -133,13 +151,61 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
                     "bundle " + header.name() + " belongs to a feature, so update or remove that feature");
         }
         new ResolveCheck(context).resolve(jar, header);
+        endProbation(header.name());
         if (present.isPresent()) {
             replace(present.get(), jar, deployed ? Optional.of(copy) : original(present.get()));
         } else {
             add(jar, header);
         }
+        Optional<Path> before = deployed
+                ? Optional.of(Files.copy(copy, previousCopy(header.name()), StandardCopyOption.REPLACE_EXISTING))
+                : present.flatMap(DeployFolder::original);
         Files.copy(jar, copy, StandardCopyOption.REPLACE_EXISTING);
         LOG.info("deploy={} bundle={} version={}", jar.getFileName(), header.name(), header.version());
+        if (present.isPresent() && before.isPresent()) {
+            startProbation(String.valueOf(jar.getFileName()), present.get(), before.get());
+        }
+    }
+
+    private Path previousCopy(String bundle) {
+        return copies.resolve(bundle + ".previous");
+    }
+
+    private void startProbation(String file, Bundle bundle, Path before) {
+        Provider updated = Provider.of(bundle);
+        Probation probation = new Probation(context, updated);
+        probations.put(updated.name(), probation);
+        probation.start(why -> {
+            lock.lock();
+            try {
+                if (probations.remove(updated.name(), probation)) {
+                    rollBack(file, bundle, before, why);
+                }
+            } catch (IOException | BundleException | RuntimeException e) {
+                LOG.error("deploy/{} is rejected, but can't be rolled back: {}", file, reason(e), e);
+            } finally {
+                lock.unlock();
+            }
+        });
+    }
+
+    private void endProbation(String bundle) {
+        Optional.ofNullable(probations.remove(bundle)).ifPresent(Probation::end);
+    }
+
+    private void rollBack(String file, Bundle bundle, Path before, String why) throws IOException, BundleException {
+        Provider rejected = Provider.of(bundle);
+        String text = "deploy/" + file + " is rolled back, because the node has rejected " + rejected + ": " + why
+                + ". Correct or delete the file";
+        problems.put(file, ProblemCode.BUNDLE_REJECTED.of(file, text));
+        LOG.error("{}", text);
+        load(bundle, before);
+        Path copy = copies.resolve(rejected.name() + ".jar");
+        if (before.equals(previousCopy(rejected.name()))) {
+            Files.move(before, copy, StandardCopyOption.REPLACE_EXISTING);
+        } else {
+            Files.delete(copy);
+        }
     }
 
     private void add(Path jar, JarHeader header) throws IOException, BundleException {
@@ -175,6 +241,15 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
 
     @Override
     public void uninstall(File artifact) throws IOException, BundleException {
+        lock.lock();
+        try {
+            remove(artifact);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void remove(File artifact) throws IOException, BundleException {
         String file = artifact.getName();
         problems.remove(file);
         Optional<String> name = names(file, Optional.empty());
@@ -186,6 +261,8 @@ public final class DeployFolder implements ArtifactInstaller, ProblemSource {
             update(other.get());
             return;
         }
+        endProbation(name.get());
+        Files.deleteIfExists(previousCopy(name.get()));
         Files.deleteIfExists(copies.resolve(name.get() + ".jar"));
         Optional<Bundle> bundle = find(name.get());
         if (bundle.isPresent()) {
