@@ -38,6 +38,9 @@ public final class DeferredHttpStart implements ProblemSource {
 
     static final String PID = "org.consort.http";
 
+    /** The problem while the launcher's startup server answers, which can't show the node's list of problems. */
+    static final Problem PENDING = ProblemCode.COMPONENT_WAITING.of(PID, PID + ": opens when the groups have formed");
+
     private static final Logger LOG = PlainTextLogger.of(DeferredHttpStart.class);
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -49,6 +52,9 @@ public final class DeferredHttpStart implements ProblemSource {
 
     /** If a group does not form, the server starts after this time, so that users can find out why. */
     private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** How long no group may be open before the reason is looked for. Looking earlier would delay the start. */
+    private static final long NO_GROUP_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final BundleContext context;
     private final NodeServices node;
@@ -86,7 +92,7 @@ public final class DeferredHttpStart implements ProblemSource {
     @Override
     public List<Problem> problems() {
         if (!over) {
-            return List.of(ProblemCode.COMPONENT_WAITING.of(PID, PID + ": opens when the groups have formed"));
+            return List.of(PENDING);
         } else if (failure.isPresent()) {
             return List.of(ProblemCode.COMPONENT_FAILED.of(PID, PID + ": " + failure.get()));
         }
@@ -96,12 +102,22 @@ public final class DeferredHttpStart implements ProblemSource {
                         PID, PID + ": the bundle consort-http is missing: install it, or delete this configuration"));
     }
 
+    /** Returns true if the container has started, and has a problem that waiting does not solve. */
+    private boolean needsOperator() {
+        List<Problem> problems = node.health().recent().problems();
+        return problems.stream().anyMatch(Problem::isLasting)
+                && problems.stream().noneMatch(problem -> problem.code().equals(ProblemCode.STARTING.name()));
+    }
+
     private void startWhenSettled(Runnable lateBundles) {
         long began = System.nanoTime();
         long stableSince = began;
         List<Long> before = List.of();
         while (System.nanoTime() - began < LATEST_NANOS && System.nanoTime() - stableSince < STABLE_NANOS) {
             List<Group> all = node.groups();
+            if (all.isEmpty() && System.nanoTime() - began > NO_GROUP_NANOS && needsOperator()) {
+                break;
+            }
             List<Long> views = all.stream()
                     .map(group -> group.status().view().map(View::number).orElse(0L))
                     .toList();

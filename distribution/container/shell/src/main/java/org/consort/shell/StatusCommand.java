@@ -110,9 +110,10 @@ final class StatusCommand {
                 .filter(problem -> !isLocal || !TOLERATED_AT_START.contains(problem.code()));
     }
 
-    /** Returns true if there is a lasting problem and no group is still joining. */
+    /** Returns true if there is a lasting problem, no group is still joining, and the HTTP server is not still due. */
     private boolean needsOperator() {
         return counted().anyMatch(Problem::isLasting)
+                && !health.problems().contains(DeferredHttpStart.PENDING)
                 && seen.stream().noneMatch(group -> group.state() == Group.State.JOINING);
     }
 

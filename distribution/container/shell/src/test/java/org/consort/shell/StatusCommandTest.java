@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.Health;
 import org.consort.internal.osgi.ProblemCode;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -56,5 +57,21 @@ class StatusCommandTest {
                 .await(Duration.ZERO, System::nanoTime, NOWHERE);
 
         assertEquals(hasStarted, command.isGood());
+    }
+
+    @Test
+    void wait_outlasts_a_permanent_problem_until_the_http_server_can_show_it() throws InterruptedException {
+        AtomicLong seconds = new AtomicLong();
+        Health.Problem rejected = ProblemCode.CONFIGURATION_REJECTED.of("file", "a mistake");
+        Supplier<Health> check = () -> new Health(
+                seconds.incrementAndGet() < 10 ? List.of(rejected, DeferredHttpStart.PENDING) : List.of(rejected));
+
+        new StatusCommand(List::of, check)
+                .await(
+                        Duration.ofSeconds(100),
+                        () -> Duration.ofSeconds(seconds.get()).toNanos(),
+                        NOWHERE);
+
+        assertEquals(13, seconds.get());
     }
 }
