@@ -100,6 +100,11 @@ enum NotesFlaw {
         }
 
         @Override
+        public List<Long> replicaLost(List<MemberId> remaining) {
+            return replication.replicaLost(remaining);
+        }
+
+        @Override
         public void executed(ServiceCall call, ByteBuffer result) {
             replication.executed(call, result);
         }
@@ -153,6 +158,8 @@ enum NotesFlaw {
             out.putList(
                     operations.stream().filter(each -> !isConfirmed(each[0])).toList(),
                     (to, each) -> to.putBytes(each[0]).putBytes(each[1]));
+            // The rest of the service's state is in two sections: that of version level 0, and that of level 1.
+            out.putBytes(in.getBytes(snapshot.length));
             out.putBytes(in.getBytes(snapshot.length));
             in.check(in.getInt() == 0, "results of calls with an ID, which this workload does not make");
             out.putInt(0);

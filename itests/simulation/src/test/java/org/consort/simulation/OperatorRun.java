@@ -769,8 +769,13 @@ final class OperatorRun {
     private boolean isHealthy() {
         return roster.stream()
                 .allMatch(machine -> group(machine).state() == Group.State.ACTIVE
-                        && !OperatorRules.reportsProblem(group(machine))
+                        && !reportsProblem(group(machine))
                         && service.stream().allMatch(releases -> releases.hasStarted(machine, roster)));
+    }
+
+    private boolean reportsProblem(Group group) {
+        return OperatorRules.reportsProblem(group)
+                && service.stream().noneMatch(releases -> releases.onlyWarnsOfRollout(group, roster));
     }
 
     private boolean awaitsEarlierRelease() {

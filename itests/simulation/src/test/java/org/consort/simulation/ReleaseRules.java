@@ -31,8 +31,8 @@ import org.consort.testkit.sim.VirtualClock;
  *   <li><em>Once</em>: without a fault, no object executes a call that was acknowledged before the object existed. Even
  *       with faults, no release with a different business rule executes an acknowledged call.
  *   <li><em>Honest</em>: a node whose object can't load the state is never ready.
- *   <li><em>Warned</em>: no node warns about differing fields, unless the application hides its business rule in a
- *       non-final field. The warning ends the run, because no result is guaranteed from then on.
+ *   <li><em>Warned</em>: no replica fails for differing fields, unless the application hides its business rule in a
+ *       non-final field. The failure ends the run, because the rollout can't continue.
  * </ul>
  */
 final class ReleaseRules {
@@ -187,11 +187,27 @@ final class ReleaseRules {
                 && (instance.object.isPresent() || !hasObject(machine, roster));
     }
 
+    /**
+     * Returns true if the only problem of a node is that an unfinished rollout depends on one replica. The operator
+     * resolves that by continuing with the next node.
+     */
+    boolean onlyWarnsOfRollout(Group group, List<SimMachine> roster) {
+        long installedReleases = roster.stream()
+                .filter(machine -> hasObject(machine, roster))
+                .map(this::installed)
+                .distinct()
+                .count();
+        return installedReleases > 1
+                && group.status().conditions().stream()
+                        .filter(condition -> condition.kind() != Kind.ENTRIES_OVERWRITTEN)
+                        .allMatch(condition -> condition.message().contains("no failure can be tolerated"));
+    }
+
     static boolean says(SimMachine machine, String text) {
         return says(machine, Kind.MODEL_FAILED, text);
     }
 
-    private static boolean says(SimMachine machine, Kind kind, String text) {
+    static boolean says(SimMachine machine, Kind kind, String text) {
         return machine.group().stream()
                 .flatMap(group -> group.status().conditions().stream())
                 .anyMatch(condition ->
@@ -201,8 +217,8 @@ final class ReleaseRules {
     // ---- the application
 
     void step(SimMachine machine, List<SimMachine> roster, boolean isPaused) {
-        if (says(machine, Kind.MODEL_DEGRADED, "other values in the fields")) {
-            throw new AssertionError("Warned: " + machine.name() + " says that results may no longer be true");
+        if (says(machine, "other values in the fields")) {
+            throw new AssertionError("Warned: " + machine.name() + " says that its object differs, and does not serve");
         } else if (!violations.isEmpty()) {
             throw new AssertionError(violations.get(0));
         } else if (machine.group().isEmpty() || isPaused) {
