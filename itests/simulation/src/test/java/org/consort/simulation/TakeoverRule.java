@@ -1,0 +1,113 @@
+package org.consort.simulation;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The rule <em>Deliberate</em> of a {@link RolloutRun}: another release answers calls only after enough of its replicas
+ * were deployed, or after the last serving replica has stopped gracefully beside a deployed one. The rule knows only
+ * what the operator did and what the callers got. A <em>step</em> lasts from one healthy group to the next.
+ */
+final class TakeoverRule {
+
+    private final List<RolloutNode> roster;
+    private final Set<Integer> served = new HashSet<>();
+
+    /** The nodes whose release was deployed, and has not served since. */
+    private final Set<RolloutNode> deployed = new HashSet<>();
+
+    /** The nodes whose replica may not have served at some time in this step. */
+    private final Set<RolloutNode> interrupted = new HashSet<>();
+
+    /** The releases that were deployed in this step, and those among them that win a tie. */
+    private final Set<Integer> deployments = new TreeSet<>();
+
+    private final Set<Integer> winsTie = new TreeSet<>();
+    private final Set<Integer> permitted = new TreeSet<>();
+    private boolean hasGracefulStop;
+    private int serving;
+    private int latestSize;
+
+    TakeoverRule(List<RolloutNode> roster, int firstRelease) {
+        this.roster = roster;
+        this.serving = firstRelease;
+        served.add(firstRelease);
+    }
+
+    /** Returns the release that has answered the latest call. */
+    int serving() {
+        return serving;
+    }
+
+    /** Returns true if the operator's actions in this step allow the release to take over. */
+    boolean permits(int release) {
+        return permitted.contains(release);
+    }
+
+    /** Returns true if a replica was deployed, and should be standing by. */
+    boolean hasDeployedStandby() {
+        return roster.stream().anyMatch(node -> deployed.contains(node) && node.release != serving);
+    }
+
+    /** Records that a node starts with another release than before, or with a name that the group does not know. */
+    void deployed(RolloutNode node, boolean isUnknown) {
+        if (node.hasReplica) {
+            deployed.add(node);
+            deployments.add(node.release);
+            if (!isUnknown || !served.contains(node.release)) {
+                winsTie.add(node.release);
+            }
+        }
+        interrupted(node, false);
+    }
+
+    /** Records that a node's replica stops, crashes or hangs. */
+    void interrupted(RolloutNode node, boolean isGraceful) {
+        interrupted.add(node);
+        hasGracefulStop |= isGraceful && node.replicates(serving);
+        updatePermitted();
+    }
+
+    private void updatePermitted() {
+        long remaining = roster.stream()
+                .filter(node -> node.replicates(serving) && !interrupted.contains(node))
+                .count();
+        for (RolloutNode candidate : deployed) {
+            int release = candidate.release;
+            long count =
+                    deployed.stream().filter(node -> node.release == release).count();
+            boolean isEnough = count > remaining || count == remaining && winsTie.contains(release);
+            if (release != serving
+                    && (deployments.contains(release) && isEnough || hasGracefulStop && remaining == 0)) {
+                permitted.add(release);
+            }
+        }
+    }
+
+    /** Records the answer to a call that has appended a line. Returns false if it violates the rule. */
+    boolean accepts(Journal.End end) {
+        if (end.size() <= latestSize) {
+            return true;
+        }
+        latestSize = end.size();
+        if (end.release() == serving) {
+            return true;
+        }
+        serving = end.release();
+        served.add(serving);
+        boolean isPermitted = permits(serving);
+        updatePermitted();
+        return isPermitted;
+    }
+
+    void endStep() {
+        deployed.removeIf(node -> node.release == serving || !roster.contains(node));
+        interrupted.clear();
+        deployments.clear();
+        winsTie.clear();
+        permitted.clear();
+        hasGracefulStop = false;
+    }
+}
