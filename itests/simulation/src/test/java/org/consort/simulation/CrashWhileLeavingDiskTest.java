@@ -205,7 +205,9 @@ class CrashWhileLeavingDiskTest {
 
         cluster.awaitTogether("a");
         assertEquals(List.of("of the other group"), cluster.history("a").entries);
-        cluster.await("a rescue file with the saved state", () -> cluster.group("a").status().rescueFiles().size() == 1);
+        cluster.await(
+                "a rescue file with the saved state",
+                () -> cluster.group("a").status().rescueFiles().size() == 1);
     }
 
     /** The crashed majority may have acknowledged more, so an operator decides, as in any group in memory. */

@@ -76,7 +76,9 @@ public final class VoterChanges {
 
     private void runDeferred(long nowNanos) {
         while (!deferred.isEmpty()
-                && (!context.isServing() || state.knowsVoters() || nowNanos >= deferred.element().untilNanos())) {
+                && (!context.isServing()
+                        || state.knowsVoters()
+                        || nowNanos >= deferred.element().untilNanos())) {
             deferred.remove().request().run();
         }
     }
