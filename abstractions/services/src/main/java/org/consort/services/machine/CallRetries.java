@@ -21,9 +21,8 @@ final class CallRetries {
     @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
     private record Call(long number, PendingCall caller, String encoding, byte[] request, long deadlineNanos) {
 
-        /** Each call counts as more than its request, which also limits their number. */
         long bytes() {
-            return request.length + Limits.UNCONFIRMED_BYTES / Limits.UNCONFIRMED_CALLS;
+            return request.length + Limits.CALL_BYTES;
         }
     }
 
@@ -38,7 +37,7 @@ final class CallRetries {
     /** The calls that are neither held nor finished. The next round begins only when there are none. */
     private final AtomicInteger unfinished = new AtomicInteger();
 
-    private volatile long round = CallRounds.NONE + 1;
+    private final AtomicLong round = new AtomicLong(CallRounds.NONE + 1);
     private volatile boolean isRoundRefused;
     private volatile boolean isOver;
     private volatile String whyBusy = "";
@@ -85,7 +84,7 @@ final class CallRetries {
                         new PendingCall(caller.service(), caller.id(), attempt, true),
                         call.encoding(),
                         call.request(),
-                        round);
+                        round.get());
     }
 
     private void hold(Call call) {
@@ -121,7 +120,7 @@ final class CallRetries {
             drop(call);
         }
         if (isRoundRefused && unfinished.get() == 0 && !service.admission().isBacklogged()) {
-            round = round + 1;
+            round.incrementAndGet();
             isRoundRefused = false;
         }
         sendHeld();

@@ -13,9 +13,6 @@ import java.util.function.Consumer;
  */
 final class Endpoint {
 
-    /** Each call counts as this much more than its request, which also limits their number. */
-    private static final int CALL_BYTES = Limits.UNCONFIRMED_BYTES / Limits.UNCONFIRMED_CALLS;
-
     private final Invoker invoker;
     private final Executor threads;
     private final BooleanSupplier isClosed;
@@ -33,7 +30,7 @@ final class Endpoint {
 
     /** Executes a call. {@code then} receives an empty result if the endpoint is closed or has too many calls. */
     void call(byte[] request, Consumer<Optional<ByteBuffer>> then) {
-        long bytes = request.length + CALL_BYTES;
+        long bytes = request.length + Limits.CALL_BYTES;
         if (pendingBytes.addAndGet(bytes) > 2L * Limits.UNCONFIRMED_BYTES) {
             pendingBytes.addAndGet(-bytes);
             then.accept(Optional.empty());

@@ -30,6 +30,9 @@ final class Limits {
     /** Maximum total size in bytes of the calls whose result the replicas have not agreed on yet. */
     static final int UNCONFIRMED_BYTES = 16 << 20;
 
+    /** How much more than its request a waiting call counts, so that a limit of bytes also limits their number. */
+    static final long CALL_BYTES = UNCONFIRMED_BYTES / UNCONFIRMED_CALLS;
+
     /**
      * Maximum size of a chunk of a checkpoint. Each chunk is one log entry, and is small enough that the host does not
      * have to split it.

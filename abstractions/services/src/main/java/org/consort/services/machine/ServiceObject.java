@@ -4,11 +4,13 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.consort.internal.ObjectNotes;
 import org.consort.service.Replicated;
 import org.consort.service.ServiceSpec;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The user's object of a replica. It makes sure that a loaded state keeps nothing of an earlier one: it takes a fresh
@@ -24,27 +26,27 @@ final class ServiceObject {
 
     private final ServiceSpec<?> spec;
 
-    /** The object that the supplier made for the last load. */
-    private final AtomicReference<Optional<Object>> supplied;
+    /** The object that the supplier made for the last load, if any. */
+    private final AtomicReference<@Nullable Object> supplied;
 
     ServiceObject(ServiceSpec<?> spec, ObjectProgress progress) {
         this.spec = spec;
-        this.supplied = progress.field("supplied", new AtomicReference<>(Optional.empty()));
+        this.supplied = progress.field("supplied", new AtomicReference<@Nullable Object>());
     }
 
     /** Returns the object that has the state. May be called on any thread. */
     Object get() {
-        return supplied.get().orElse(spec.object());
+        return Objects.requireNonNullElse(supplied.get(), spec.object());
     }
 
     /** Returns true if the object is another one than the registration's. May be called on any thread. */
     boolean isSupplied() {
-        return supplied.get().isPresent();
+        return supplied.get() != null;
     }
 
     void load(InputStream state) throws IOException {
         unload();
-        supplied.set(fresh());
+        fresh().ifPresent(supplied::set);
         if (!isSupplied()) {
             ObjectNotes.of(spec.object()).computeIfAbsent(INITIAL_STATE, key -> saveInitialState());
         }
@@ -80,7 +82,7 @@ final class ServiceObject {
      * @throws IOException if the object's {@code load} keeps a part of that state
      */
     void unload() throws IOException {
-        supplied.set(Optional.empty());
+        supplied.set(null);
         Map<String, Object> notes = ObjectNotes.of(spec.object());
         if (notes.get(INITIAL_STATE) instanceof Optional<?> note && note.orElse(null) instanceof byte[] initial) {
             Replicated object = (Replicated) spec.object();
