@@ -88,6 +88,12 @@ final class RolloutNode {
                         .anyMatch(replica -> replica.role() == Role.READY || replica.role() == Role.STANDBY);
     }
 
+    /** Returns true if the node tells the operator to start the release that has served last. */
+    boolean asksForAnotherRelease() {
+        return says(Group.Condition.Kind.MODEL_FAILED, "the replay")
+                || says(Group.Condition.Kind.MODEL_DEGRADED, "no replica serves. Start release");
+    }
+
     boolean says(Group.Condition.Kind kind, String text) {
         return ReleaseRules.says(machine, kind, text);
     }

@@ -193,7 +193,12 @@ final class RolloutRun {
             if (isBlocked()) {
                 tell("the last replica of release " + before + " has crashed, so the operator starts it again");
                 count("crashed releases that had to run again");
-                replace(roster.contains(updated) && updated.hasReplica ? updated : anyReplica(), before, Stop.GRACEFUL);
+                if (hasFreshNames) {
+                    // Add a node. The waiting release may take over at once, so its replica must not be removed.
+                    startSuccessor(anyReplica(), before);
+                } else {
+                    replace(updated.hasReplica ? updated : anyReplica(), before, Stop.GRACEFUL);
+                }
             }
         }
         settle();
@@ -491,8 +496,7 @@ final class RolloutRun {
 
     /** Returns true if the service waits for a release that no node has. */
     private boolean isBlocked() {
-        return isTogether()
-                && nodes(node -> node.hasReplica).stream().allMatch(node -> node.says(Kind.MODEL_FAILED, "the replay"));
+        return isTogether() && nodes(node -> node.hasReplica).stream().allMatch(RolloutNode::asksForAnotherRelease);
     }
 
     /** Returns true if the nodes are one group, and its voters. Asks for these voters otherwise. */

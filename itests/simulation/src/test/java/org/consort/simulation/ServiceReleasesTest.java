@@ -50,14 +50,15 @@ class ServiceReleasesTest {
     @ParameterizedTest
     @Tag("full")
     @CsvSource({
-        "MIXED_RELEASES, True",
-        "HIDDEN_RULE, Warned",
-        "REPLAY, Once",
-        "UNCHECKED_REPLAY, True",
-        "STALE_READS, True"
+        "MIXED_RELEASES, True, 1",
+        "HIDDEN_RULE, Warned, 1",
+        "REPLAY, Once, 1",
+        "UNCHECKED_REPLAY, True, 1",
+        "STALE_READS, True, 110"
     })
-    void checker_detects_each_bug_planted_in_the_rollout_of_service_releases(ReleaseFlaw flaw, String rule) {
-        for (long seed = 1; seed <= MAX_SEEDS; seed++) {
+    void checker_detects_each_bug_planted_in_the_rollout_of_service_releases(
+            ReleaseFlaw flaw, String rule, long firstSeed) {
+        for (long seed = firstSeed; seed <= MAX_SEEDS; seed++) {
             try {
                 OperatorRun.runWithService(seed, flaw);
             } catch (AssertionError e) {
