@@ -63,11 +63,11 @@ public final class ServiceBuilder<T> {
     }
 
     /**
-     * Names the release of a stateful {@link #active} object; other objects ignore the name. Objects with the same
-     * release name must apply the same rules: each call must have the same effect and the same result in all of them.
-     * Only the replicas of one release serve at a time, and no release replays the calls of another release.
+     * Names the release of a stateful object; a stateless one ignores the name. Objects with the same release name must
+     * apply the same rules: each call must have the same effect and the same result in all of them. Only the replicas
+     * of one release serve at a time, and no release replays the calls of another release.
      *
-     * <p>The default name is a fingerprint of the object's code and parameters:
+     * <p>The default name is a fingerprint of the object's code and, if it is {@link #active}, of its parameters:
      *
      * <ul>
      *   <li>The code is the application's classes in the object's JAR, folder or bundle, and the classes that the
@@ -76,9 +76,9 @@ public final class ServiceBuilder<T> {
      *       the object through final fields of the application's classes. Transient fields are ignored.
      * </ul>
      *
-     * <p>Name the release if the rules depend on anything else that is not part of the saved state. Without a name, a
-     * replica does not serve if any other instance field, except a transient field, had another initial value than in
-     * the replica that serves, or whose calls it would replay.
+     * <p>Name the release if the rules depend on anything else that is not part of the saved state. Without a name, an
+     * active replica does not serve if any other instance field, except a transient field, had another initial value
+     * than in the replica that serves, or whose calls it would replay.
      *
      * @param releaseName 1 to 128 printable ASCII characters
      */

@@ -53,8 +53,7 @@ public final class ServiceInfo {
         }
 
         /**
-         * The {@linkplain ServiceBuilder#release release} of the member's object; empty unless the service is stateful
-         * and {@code active}.
+         * The {@linkplain ServiceBuilder#release release} of the member's object; empty if the service is stateless.
          */
         public String release() {
             return release;

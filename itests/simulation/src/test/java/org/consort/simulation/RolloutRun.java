@@ -102,11 +102,9 @@ final class RolloutRun {
         this.isDurable = seed % 2 == 0;
         this.hasFreshNames = Math.floorMod(seed, 3) == 0;
         this.hasSupplier = Math.floorMod(seed, 5) < 2;
-        this.isActive = random.chance(0.85);
-        // With hot standby, all releases load each other's state all the time, so all of them must keep the notes.
-        this.takeovers = new TakeoverRule(roster, isActive ? Journal.WITHOUT_NOTES : Journal.WITHOUT_NOTES + 1);
-        this.clients =
-                new JournalClients(random.split(), clock, end -> !isActive || takeovers.accepts(end), this::count);
+        this.isActive = random.chance(0.7);
+        this.takeovers = new TakeoverRule(roster, Journal.WITHOUT_NOTES);
+        this.clients = new JournalClients(random.split(), clock, takeovers::accepts, this::count);
         this.voterAdjuster = new VoterAdjuster(clock, voters);
     }
 
@@ -277,7 +275,7 @@ final class RolloutRun {
         RolloutNode last = down.remove(random.below(down.size()));
         boolean keepsMajority = !isDurable || 2 * down.size() < roster.size();
         down.forEach(node -> stop(node, keepsMajority && random.chance(0.5) ? Stop.GRACEFUL : Stop.KILL));
-        if (keepsMajority && isActive && takeovers.hasDeployedStandby()) {
+        if (keepsMajority && takeovers.hasDeployedStandby()) {
             awaitWarning();
         }
         pass(random.between(0, 300));
@@ -466,7 +464,7 @@ final class RolloutRun {
     }
 
     private boolean serves(RolloutNode node) {
-        return isActive ? node.replicates(takeovers.serving()) : node.hasReplica;
+        return node.replicates(takeovers.serving());
     }
 
     // ---- waiting and checking

@@ -105,7 +105,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
 
     /** Whether the object has applied all operations, and all its results are confirmed. */
     boolean isIdle() {
-        return hasCaughtUp && pendingOperations == 0;
+        return hasCaughtUp && pendingOperations == 0 && !isAttempting;
     }
 
     /**

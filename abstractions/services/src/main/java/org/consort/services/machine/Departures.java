@@ -13,6 +13,7 @@ import org.consort.Group;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.VoterId;
+import org.consort.service.ServiceInfo.Role;
 
 /**
  * Tracks the members that are leaving gracefully, and drives this member's own leave. Runs on the group's thread.
@@ -134,7 +135,10 @@ final class Departures {
                 awaited.add(service);
             }
         }
-        services.forEach(ReplicatedService::settle);
+        machine.services().stream()
+                .filter(service -> service.descriptor().replaysCalls()
+                        || service.replicas().has(Role.STANDBY))
+                .forEach(ReplicatedService::settle);
         check();
     }
 

@@ -345,7 +345,8 @@ final class LocalReplica {
         if (current.hasCaughtUp() && role.is(Role.LOADING)) {
             submit(EntryCodec.serve(name, role.since(), acceptsReplay));
         } else if (!Arrays.equals(
-                role.properties().bytes(), registered.properties().bytes())) {
+                        role.properties().bytes(), registered.properties().bytes())
+                || service().orElseThrow().releases().isUnnamed() && role.is(Role.READY)) {
             submit(EntryCodec.replicate(request(registered)));
         } else if (role.is(Role.READY) && service().orElseThrow().releases().awaitsStandby()) {
             standByWhenIdle(current);

@@ -65,9 +65,7 @@ final class RegisteredObject {
                 isActive,
                 !spec.stateless(),
                 List.of(spec.type().getName()));
-        this.release = descriptor.replaysCalls()
-                ? spec.release().orElseGet(() -> ReleaseFingerprint.of(spec.name(), spec.object()))
-                : Releases.NONE;
+        this.release = spec.stateless() ? Releases.NONE : spec.release().orElseGet(this::fingerprint);
         this.fields = descriptor.replaysCalls() && spec.release().isEmpty()
                 ? InitialFields.of(spec.object())
                 : InitialFields.NONE;
@@ -84,6 +82,12 @@ final class RegisteredObject {
         if (!id.equals(registration.getAndSet(id))) {
             diverged.set(true);
         }
+    }
+
+    private String fingerprint() {
+        return descriptor.isActive()
+                ? ReleaseFingerprint.of(spec.name(), spec.object())
+                : ReleaseFingerprint.ofCode(spec.name(), spec.object());
     }
 
     /**
@@ -133,7 +137,8 @@ final class RegisteredObject {
 
     /** Returns true if the replica recorded in the log has this object's release and interface. */
     boolean matches(Replica role) {
-        return release.equals(role.release()) && methods.equals(role.methods());
+        return (release.equals(role.release()) || role.release().equals(Releases.NONE))
+                && methods.equals(role.methods());
     }
 
     ServiceObject object() {

@@ -26,7 +26,9 @@ import org.consort.spi.ByteWriter;
  * In this <em>handover</em>, calls pause, a serving replica writes a checkpoint of all calls, the serving replicas
  * stand by, and the replicas of the next release load the checkpoint.
  *
- * <p>A service that never {@linkplain ServiceDescriptor#replaysCalls replays calls} has only the release {@link #NONE}.
+ * <p>A service that does not {@linkplain ServiceDescriptor#replaysCalls replay calls} has releases too, because an
+ * earlier release drops the part of the state that it does not know. A stateless one has only the release
+ * {@link #NONE}.
  */
 final class Releases {
 
@@ -207,11 +209,29 @@ final class Releases {
 
     /** Begins to remember deployments, because the version level has been raised. May be called repeatedly. */
     void levelChanged() {
-        if (!isLevelZero() && service.descriptor().replaysCalls()) {
+        if (!isLevelZero() && !current.equals(NONE)) {
             replicas.all().stream()
                     .filter(replica -> replica.is(Role.READY) || replica.is(Role.STANDBY))
                     .forEach(deployments::adopt);
         }
+    }
+
+    /** Returns true if the service has been at level 0 without releases, and waits for a replica to name one. */
+    boolean isUnnamed() {
+        return !isLevelZero() && current.equals(NONE) && service.descriptor().stateful();
+    }
+
+    /** Returns the release under which a member's request is recorded. The first one names an unnamed service. */
+    String requested(String release) {
+        if (isUnnamed() && service.state().hasCheckpoint()) {
+            current = release;
+            next = release;
+            original = release;
+            accepted = release;
+            List.copyOf(replicas.all()).forEach(replica -> replicas.put(replica.withRelease(release)));
+            levelChanged();
+        }
+        return service.descriptor().replaysCalls() || !isLevelZero() ? release : NONE;
     }
 
     /** Puts a serving replica on standby during a handover, after it has answered all its callers. */

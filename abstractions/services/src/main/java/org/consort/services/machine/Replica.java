@@ -39,6 +39,10 @@ record Replica(
         return new Replica(member, role, since, awaitsCheckpoint, release, fields, next, methods);
     }
 
+    Replica withRelease(String name) {
+        return new Replica(member, role, since, awaitsCheckpoint, name, fields, properties, methods);
+    }
+
     boolean is(Role wanted) {
         return role == wanted;
     }

@@ -352,6 +352,7 @@ final class ReplicatedService implements ReplicationContext {
         Optional<String> clash = descriptor.incompatibility(request.descriptor());
         if (clash.isEmpty()) {
             boolean hasState = descriptor.stateful();
+            String release = releases.requested(request.release());
             replicas.put(replicas.of(member)
                     .map(known -> known.withProperties(request.properties()))
                     .orElse(new Replica(
@@ -359,7 +360,7 @@ final class ReplicatedService implements ReplicationContext {
                             hasState ? Role.LOADING : Role.READY,
                             index,
                             hasState && (request.needsCheckpoint() || !state.hasCheckpoint()),
-                            descriptor.replaysCalls() ? request.release() : Releases.NONE,
+                            release,
                             request.fields(),
                             request.properties(),
                             request.methods())));

@@ -110,6 +110,9 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     public void levelChanged(int raised) {
         level = raised;
         services.values().forEach(service -> service.releases().levelChanged());
+        if (joined) {
+            context().execute(() -> registry.names().forEach(this::changed));
+        }
     }
 
     View view() {
@@ -561,9 +564,11 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
         boolean answersReads = registry.names().stream()
                 .flatMap(name -> registry.registered(name).stream())
                 .anyMatch(object -> object.methods().hasReadOnly());
-        if (!answersReads
-                && services.values().stream()
-                        .noneMatch(service -> service.descriptor().replaysCalls())) {
+        boolean isConcerned = services.values().stream()
+                .anyMatch(service -> service.descriptor().replaysCalls()
+                        || service.info().replicas().stream()
+                                .anyMatch(each -> each.role() == ServiceInfo.Role.STANDBY));
+        if (!answersReads && !isConcerned) {
             return CompletableFuture.completedFuture(true);
         }
         context().execute(() -> {

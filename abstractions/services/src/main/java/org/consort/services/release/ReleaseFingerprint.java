@@ -86,13 +86,34 @@ public final class ReleaseFingerprint {
             requireClassFile(object.getClass());
             fingerprint.addObject(object);
         } catch (UncheckedIOException | ReflectiveOperationException | InaccessibleObjectException | LinkageError e) {
-            throw new IllegalArgumentException(
-                    "service '" + service + "': the release of the object can't be identified (" + e.getMessage()
-                            + "). Name the release with ServiceBuilder.release, or with the service property"
-                            + " consort.service.release",
-                    e);
+            throw unidentified(service, e);
         }
         return hash(fingerprint.code) + "-" + hash(fingerprint.parameters);
+    }
+
+    /**
+     * Computes the fingerprint of an object's code alone, for an object that need not be deterministic and whose fields
+     * may therefore differ between nodes. A generated subclass, such as a proxy, counts as its superclass. All objects
+     * without a class file have one fingerprint.
+     */
+    public static String ofCode(String service, Object object) {
+        Class<?> type = object.getClass();
+        while (type != Object.class && ClassFiles.locate(type).isEmpty()) {
+            type = type.getSuperclass();
+        }
+        try {
+            return hash(type == Object.class ? "" : CODE.get(type));
+        } catch (UncheckedIOException e) {
+            throw unidentified(service, e);
+        }
+    }
+
+    private static IllegalArgumentException unidentified(String service, Throwable cause) {
+        return new IllegalArgumentException(
+                "service '" + service + "': the release of the object can't be identified (" + cause.getMessage()
+                        + "). Name the release with ServiceBuilder.release, or with the service property"
+                        + " consort.service.release",
+                cause);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.consort.services.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import java.util.List;
 import java.util.stream.IntStream;
@@ -9,8 +10,12 @@ import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
 import org.consort.VoterId;
 import org.consort.service.ServiceInfo;
+import org.consort.service.ServiceInfo.Role;
+import org.consort.service.ServiceSpec;
 import org.consort.services.machine.Inventory.Warehouse;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that only a deployment or an operator replaces the serving release. */
 class DeploymentsTest extends InventoryFixture {
@@ -21,7 +26,7 @@ class DeploymentsTest extends InventoryFixture {
         cluster.at(at)
                 .replicateWith(Inventory.class, NAME, () -> new Warehouse(100))
                 .release(name)
-                .active();
+                .using(algorithm);
         cluster.settle();
     }
 
@@ -42,7 +47,7 @@ class DeploymentsTest extends InventoryFixture {
         assertEquals(
                 name,
                 cluster.at(0).list().get(NAME).replicas().stream()
-                        .filter(replica -> replica.role() == ServiceInfo.Role.READY)
+                        .filter(replica -> replica.role() == Role.READY)
                         .map(ServiceInfo.Replica::release)
                         .findFirst()
                         .orElse(NONE));
@@ -56,8 +61,10 @@ class DeploymentsTest extends InventoryFixture {
         assertServing("new");
     }
 
-    @Test
-    void restarts_in_the_middle_of_a_rollout_do_not_bring_the_old_release_back() {
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
+    void restarts_in_the_middle_of_a_rollout_do_not_bring_the_old_release_back(String replication) {
+        algorithm = replication;
         rollOutToHalf();
 
         restart(0, "old");
@@ -81,8 +88,10 @@ class DeploymentsTest extends InventoryFixture {
         assertServing("new");
     }
 
-    @Test
-    void old_release_waits_for_a_command_if_the_new_one_is_gone() {
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
+    void old_release_waits_for_a_command_if_the_new_one_is_gone(String replication) {
+        algorithm = replication;
         rollOutToHalf();
         reserve(1, 10);
 
@@ -98,8 +107,10 @@ class DeploymentsTest extends InventoryFixture {
         assertHealthy();
     }
 
-    @Test
-    void deploying_the_old_release_again_rolls_back() {
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
+    void deploying_the_old_release_again_rolls_back(String replication) {
+        algorithm = replication;
         rollOutToHalf();
 
         restart(2, "old");
@@ -118,8 +129,10 @@ class DeploymentsTest extends InventoryFixture {
         }
     }
 
-    @Test
-    void canary_is_not_promoted_by_crashes_and_restarts() {
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
+    void canary_is_not_promoted_by_crashes_and_restarts(String replication) {
+        algorithm = replication;
         runAll(3, "old");
         restart(2, "new");
 
@@ -149,8 +162,10 @@ class DeploymentsTest extends InventoryFixture {
         assertServing(NONE);
     }
 
-    @Test
-    void operator_promotes_a_canary() {
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
+    void operator_promotes_a_canary(String replication) {
+        algorithm = replication;
         runAll(3, "old");
         restart(2, "new");
         reserve(1, 10);
@@ -197,5 +212,39 @@ class DeploymentsTest extends InventoryFixture {
                 .active();
 
         assertEquals("r1", old.settled(old.at(0).ready(NAME)).replicas().get(0).release());
+    }
+
+    @Test
+    void canary_with_hot_standby_takes_over_when_the_old_nodes_are_stopped() {
+        algorithm = ServiceSpec.HOT_STANDBY;
+        runAll(3, "old");
+        restart(2, "new");
+        reserve(1, 10);
+
+        cluster.leave(0);
+        cluster.leave(0);
+
+        assertServing("new");
+        assertReserved(10);
+    }
+
+    @Test
+    void replicas_with_hot_standby_learn_their_release_when_the_level_is_raised() {
+        Cluster old = new Cluster(2, 0);
+        for (int at = 0; at < 2; at++) {
+            old.at(at).replicate(Inventory.class, NAME, new Warehouse(100 + at)).hotStandby();
+            old.settle();
+        }
+        old.raiseLevel();
+        old.settle();
+
+        old.crashAndRestart(0);
+        old.at(0).replicate(Inventory.class, NAME, new Warehouse(7)).hotStandby();
+
+        List<ServiceInfo.Replica> replicas = old.settled(old.at(0).ready(NAME)).replicas();
+        assertEquals(
+                List.of(Role.READY, Role.READY),
+                replicas.stream().map(ServiceInfo.Replica::role).toList());
+        assertNotEquals("", replicas.get(0).release());
     }
 }
