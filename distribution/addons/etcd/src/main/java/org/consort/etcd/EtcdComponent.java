@@ -95,6 +95,7 @@ public final class EtcdComponent {
                                 + groups.stream().map(Group::name).toList()));
         // A file of tokens that can't be used must not cost the running server its port.
         settings.credentials().ifPresent(file -> TokenFile.read(file, EtcdSettings.PID, LOG::error));
+        running.ifPresent(server -> server.checkSuccessor(settings));
         port.apply(new ReplaceableServer.Version(given, settings.address(), () -> start(group, settings)));
         return Optional.empty();
     }

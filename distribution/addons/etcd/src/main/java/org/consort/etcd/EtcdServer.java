@@ -195,6 +195,11 @@ public final class EtcdServer implements AutoCloseable {
         return tls.map(TlsFiles::conditions).orElse(List.of());
     }
 
+    /** Throws {@link IllegalArgumentException} if a server with these settings must not replace this one. */
+    void checkSuccessor(EtcdSettings next) {
+        tls.ifPresent(own -> next.tls().ifPresent(own::checkSuccessor));
+    }
+
     /**
      * Closes the port, which makes the clients fail over to other nodes. Streams end immediately, and other requests
      * get four seconds to finish. Returns when all connections are closed. The node stays in its group.

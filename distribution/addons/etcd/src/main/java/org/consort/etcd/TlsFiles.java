@@ -118,6 +118,18 @@ final class TlsFiles {
     }
 
     /**
+     * Applies the rule of a renewal to the files of the next server.
+     *
+     * @throws IllegalArgumentException if clients would deny their certificate, but not this one
+     */
+    void checkSuccessor(TlsFiles next) {
+        next.loaded.fault().filter(why -> loaded.fault().isEmpty()).ifPresent(why -> {
+            throw new IllegalArgumentException(EtcdSettings.PID + ": the certificate " + why
+                    + ". The edit takes effect when the TLS files are usable");
+        });
+    }
+
+    /**
      * Reloads the files on the executor, unless a reload is already in progress. If the new files cannot be used, logs
      * the reason and keeps the previous certificate and key.
      */

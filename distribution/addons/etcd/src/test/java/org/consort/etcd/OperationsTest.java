@@ -1,6 +1,7 @@
 package org.consort.etcd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.netty.pkitesting.CertificateBuilder;
@@ -82,13 +83,29 @@ class OperationsTest extends ThreeServers {
     void reloaded_certificate_with_an_unsupported_key_type_is_rejected() throws Exception {
         CertificateBuilder builder = new CertificateBuilder().subject("CN=a").setIsCertificateAuthority(true);
         X509Bundle old = builder.buildSelfSigned();
-        mount(old, old);
-        TlsFiles files = new TlsFiles(folder.resolve("data/certificate"), folder.resolve("data/key"), Optional.empty());
+        TlsFiles files = load(old);
 
         mount(builder.algorithm(CertificateBuilder.Algorithm.ed25519).buildSelfSigned(), old);
         files.reload(Runnable::run);
 
         assertTrue(files.hasError());
+    }
+
+    @Test
+    void next_server_may_not_replace_a_good_certificate_by_an_expired_one() throws Exception {
+        CertificateBuilder builder = new CertificateBuilder().subject("CN=a").setIsCertificateAuthority(true);
+        TlsFiles good = load(builder.buildSelfSigned());
+        TlsFiles expired = load(builder.notBefore(Instant.EPOCH)
+                .notAfter(Instant.ofEpochSecond(1))
+                .buildSelfSigned());
+
+        assertThrows(IllegalArgumentException.class, () -> good.checkSuccessor(expired));
+        expired.checkSuccessor(expired);
+    }
+
+    private TlsFiles load(X509Bundle bundle) throws IOException {
+        mount(bundle, bundle);
+        return new TlsFiles(folder.resolve("data/certificate"), folder.resolve("data/key"), Optional.empty());
     }
 
     /** Writes new TLS files and activates them by swapping a symbolic link, as Kubernetes does. */
