@@ -54,7 +54,7 @@ final class JournalClients {
     private final TreeMap<Integer, String> seen = new TreeMap<>();
 
     private final Set<String> notExecuted = new HashSet<>();
-    private final Set<String> executedQueries = new HashSet<>();
+    private final Map<String, Application> executedQueries = new HashMap<>();
     private final Set<String> droppedNotes = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
     private int calls;
@@ -142,9 +142,10 @@ final class JournalClients {
         });
     }
 
-    /** Called when an object executes a call or a query. */
-    void executes(String id) {
-        if (id.startsWith("q") && !executedQueries.add(id)) {
+    /** Called when an object executes a call or a query. Only a planned stop passes a query on to another replica. */
+    void executes(String id, Application at) {
+        Application first = id.startsWith("q") ? executedQueries.put(id, at) : null;
+        if (first != null && !first.wasStoppedOnPurpose) {
             violated("Reads: " + id + " has run twice");
         }
     }

@@ -22,6 +22,7 @@ final class RolloutNode {
         final Journal.Queries queries;
         Optional<Registration> object = Optional.empty();
         boolean hangs;
+        boolean wasStoppedOnPurpose;
         int openCalls;
         long nextCallNanos;
 

@@ -355,7 +355,7 @@ final class RolloutRun {
 
     /** Called on a worker thread, before an object executes a call. */
     private void executes(RolloutNode node, Application application, String id) {
-        clients.executes(id);
+        clients.executes(id, application);
         FatalCall call = fatalCalls.get(id);
         if (call == null || !call.hitsAll && !call.victims.isEmpty()) {
             return;
@@ -411,6 +411,7 @@ final class RolloutRun {
     private void stop(RolloutNode node, Stop how) {
         tell(node + " stops, " + how);
         Optional<Registration> object = node.application.flatMap(application -> application.object);
+        node.application.ifPresent(application -> application.wasStoppedOnPurpose = how != Stop.KILL);
         node.application = Optional.empty();
         takeovers.interrupted(node, how != Stop.KILL);
         switch (how) {

@@ -18,6 +18,9 @@ final class TakeoverRule {
     /** The nodes whose release was deployed, and has not served since. */
     private final Set<RolloutNode> deployed = new HashSet<>();
 
+    /** The nodes that were started with the serving release. They may have served before another release took over. */
+    private final Set<RolloutNode> reinforcements = new HashSet<>();
+
     /** The nodes whose replica may not have served at some time in this step. */
     private final Set<RolloutNode> interrupted = new HashSet<>();
 
@@ -48,13 +51,18 @@ final class TakeoverRule {
 
     /** Returns true if a replica was deployed, and should be standing by. */
     boolean hasDeployedStandby() {
-        return roster.stream().anyMatch(node -> deployed.contains(node) && node.release != serving);
+        return roster.stream()
+                .anyMatch(node -> deployed.contains(node) && !reinforcements.contains(node) && node.release != serving);
     }
 
     /** Records that a node starts with another release than before, or with a name that the group does not know. */
     void deployed(RolloutNode node, boolean isUnknown) {
         if (node.hasReplica) {
             deployed.add(node);
+            reinforcements.remove(node);
+            if (node.release == serving) {
+                reinforcements.add(node);
+            }
             deployments.add(node.release);
             if (!isUnknown || !served.contains(node.release)) {
                 winsTie.add(node.release);
