@@ -13,7 +13,6 @@ import org.consort.internal.osgi.ModuleClasses;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.PostponedException;
 import org.consort.internal.osgi.Provider;
-import org.consort.links.transport.LinkTransport;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.spi.transport.TransportFactory;
@@ -160,7 +159,7 @@ public final class TransportService implements AutoCloseable {
     private void validate(Version next) {
         ModuleClasses.check(factory.getClass());
         factory.validate(settings(next));
-        if (running.map(Running::transport).orElse(null) instanceof LinkTransport<?, ?> current) {
+        if (running.map(Running::transport).orElse(null) instanceof ReplaceableTransport current) {
             current.validateSuccessor(settings(next));
         }
         running.filter(own -> !own.version.name.equals(next.name))

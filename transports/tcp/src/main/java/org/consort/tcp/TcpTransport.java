@@ -17,6 +17,7 @@ import org.consort.Statistics;
 import org.consort.internal.FullHeap;
 import org.consort.internal.PlainTextLogger;
 import org.consort.links.LoopThreads;
+import org.consort.links.ReplaceableTransport;
 import org.consort.links.TransportCounters;
 import org.consort.links.transport.ChannelContext;
 import org.consort.links.transport.LinkTransport;
@@ -28,7 +29,7 @@ import org.consort.spi.transport.ChannelRequest;
 import org.slf4j.Logger;
 
 /** The TCP transport of this node: one port, a few event loops, and the groups that are distributed over them. */
-final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> {
+final class TcpTransport extends LinkTransport<TcpChannel, NettyLinkEventLoop> implements ReplaceableTransport {
 
     static final String TYPE = "tcp";
 

@@ -12,7 +12,6 @@ import org.consort.links.Resolver;
 import org.consort.links.TransportCounters;
 import org.consort.links.handshake.HandshakeContext;
 import org.consort.links.handshake.HandshakeFraming;
-import org.consort.spi.Settings;
 import org.consort.spi.transport.Channel;
 import org.consort.spi.transport.ChannelHandler;
 import org.consort.spi.transport.ChannelRequest;
@@ -80,14 +79,6 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
 
     /** Adds the statistics that only this type of transport has. */
     protected void addStatistics(Statistics.Builder into) {}
-
-    /**
-     * Checks that a transport with these valid settings would work where this one does. A container calls it before it
-     * replaces this transport.
-     *
-     * @throws IllegalArgumentException if this transport has to stay; the message gives the reason
-     */
-    public void validateSuccessor(Settings next) {}
 
     @Override
     public final String type() {
