@@ -513,7 +513,13 @@ final class RolloutRun {
         }
         voters.clear();
         roster.forEach(node -> voters.add(node.machine));
-        return voterAdjuster.adjust();
+        // A node that has not learned of a new voter yet would take its own stop for the end of the majority.
+        return voterAdjuster.adjust()
+                && groups.stream()
+                                .map(group -> group.status().voters())
+                                .distinct()
+                                .count()
+                        == 1;
     }
 
     private void await(String what, long limitMillis, BooleanSupplier isSo) {
