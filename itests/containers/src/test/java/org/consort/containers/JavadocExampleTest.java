@@ -52,7 +52,7 @@ class JavadocExampleTest {
         try (Node node = Node.start(NodeSettings.named("a").with("tcp", "port", String.valueOf(port)))) {
             Group group = node.join(GroupSettings.named("g").seeds("127.0.0.1:" + port));
             Services services = group.get(Services.class);
-            services.replicate(Counter.class, "counter", new PlainCounter()).active(); // at each replica
+            services.replicateWith(Counter.class, "counter", PlainCounter::new).active(); // at each replica
             Counter counter = services.proxy(Counter.class, "counter"); // at any member
             counter.add(5);
 

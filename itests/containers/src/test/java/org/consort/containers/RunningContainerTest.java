@@ -106,10 +106,12 @@ class RunningContainerTest {
         home.configure("org.consort.node-b", "name = b");
 
         Await.until(
-                "both are read",
+                "both folders are read",
                 () -> {
                     String status = home.run("status").output();
-                    return status.contains("org.consort.node-b") && !status.contains("has not been applied yet");
+                    return status.contains("org.consort.node-b")
+                            && status.contains("junk.jar")
+                            && !status.contains("has not been applied yet");
                 },
                 home::log);
         home.run("status")
