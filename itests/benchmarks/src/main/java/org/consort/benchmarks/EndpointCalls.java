@@ -10,7 +10,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.GroupSettings;
@@ -33,6 +32,12 @@ public final class EndpointCalls {
     private static final String SLOW = ServiceSpec.ENDPOINT_PREFIX + "slow";
     private static final String OTHER = "other";
 
+    /** The interface of both services. */
+    public interface Sleeper {
+        /** Returns after the given time. */
+        void sleep(int millis);
+    }
+
     private EndpointCalls() {}
 
     /** Runs the benchmark, and prints one line with the medians. */
@@ -43,20 +48,20 @@ public final class EndpointCalls {
                 Node client = start(1)) {
             provide(join(server).get(Services.class));
             Services services = join(client).get(Services.class);
-            IntConsumer slow = services.proxy(IntConsumer.class, SLOW);
-            IntConsumer other = services.proxy(IntConsumer.class, OTHER);
+            Sleeper slow = services.proxy(Sleeper.class, SLOW);
+            Sleeper other = services.proxy(Sleeper.class, OTHER);
             Executor callers = threads(calls);
             double[][] times = new double[3][ROUNDS];
             for (int round = -WARM_UP_ROUNDS; round < ROUNDS; round++) {
                 int at = Math.max(0, round);
-                times[2][at] = millisOf(() -> other.accept(0));
+                times[2][at] = millisOf(() -> other.sleep(0));
                 times[0][at] = millisOf(() -> {
                     List<CompletableFuture<Void>> all = Stream.generate(
-                                    () -> CompletableFuture.runAsync(() -> slow.accept(millis), callers))
+                                    () -> CompletableFuture.runAsync(() -> slow.sleep(millis), callers))
                             .limit(calls)
                             .toList();
                     pause(millis / 2);
-                    times[1][at] = millisOf(() -> other.accept(0));
+                    times[1][at] = millisOf(() -> other.sleep(0));
                     all.forEach(CompletableFuture::join);
                 });
             }
@@ -74,9 +79,9 @@ public final class EndpointCalls {
 
     /** Registers the endpoint as the OSGi provider does, and an ordinary service. */
     private static void provide(Services services) {
-        IntConsumer object = EndpointCalls::pause;
+        Sleeper object = EndpointCalls::pause;
         services.register(new ServiceSpec<>(
-                IntConsumer.class,
+                Sleeper.class,
                 SLOW,
                 object,
                 Optional.empty(),
@@ -86,7 +91,7 @@ public final class EndpointCalls {
                 Map.of(),
                 Optional.empty(),
                 Optional.of(threads(ENDPOINT_THREADS))));
-        services.replicate(IntConsumer.class, OTHER, object).stateless().active();
+        services.replicate(Sleeper.class, OTHER, object).stateless().active();
         Stream.of(SLOW, OTHER).forEach(name -> services.ready(name).join());
     }
 
