@@ -20,8 +20,8 @@ public interface Replicated {
     void save(OutputStream out) throws IOException;
 
     /**
-     * Replaces the object's whole state. With {@link Services#replicateWith}, the object is fresh when this is called.
-     * With {@link Services#replicate}, it may be in any state.
+     * Replaces the object's whole state. With {@link Services#replicateWith}, the object is fresh when this is called,
+     * and has only what its constructor has added. With {@link Services#replicate}, it may be in any state.
      *
      * @throws IOException if the state can't be read; this object then does not serve, and its node is not ready
      */

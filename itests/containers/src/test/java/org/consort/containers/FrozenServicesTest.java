@@ -58,7 +58,7 @@ class FrozenServicesTest extends FrozenLogFixture {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
+    @ValueSource(ints = {0, 1, 2})
     void services_have_all_their_calls_before_and_after_the_levels_are_raised(int level) throws IOException {
         copy(frozen(String.valueOf(level)), log());
         for (String expected : List.of("1211", "12111")) {

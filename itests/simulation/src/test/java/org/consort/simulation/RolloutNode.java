@@ -72,10 +72,13 @@ final class RolloutNode {
         return application.filter(running -> running.hangs).isPresent();
     }
 
-    /** Returns true if the node is ready, and its replica, if it has one, serves or stands by. */
+    /**
+     * Returns true if the node is ready or waits for the operator, and its replica, if it has one, serves or stands by.
+     */
     boolean isReady() {
         return application
-                .filter(running -> running.group.status().isReady() && (!hasReplica || hasLoaded(running)))
+                .filter(running -> (running.group.status().isReady() || asksForConfirmation())
+                        && (!hasReplica || hasLoaded(running)))
                 .isPresent();
     }
 
@@ -93,6 +96,11 @@ final class RolloutNode {
     boolean asksForAnotherRelease() {
         return says(Group.Condition.Kind.MODEL_FAILED, "the replay")
                 || says(Group.Condition.Kind.MODEL_DEGRADED, "no replica serves. Start release");
+    }
+
+    /** Returns true if the node has an earlier release, and offers the operator to promote it. */
+    boolean asksForConfirmation() {
+        return says(Group.Condition.Kind.MODEL_FAILED, "confirm the rollback");
     }
 
     boolean says(Group.Condition.Kind kind, String text) {

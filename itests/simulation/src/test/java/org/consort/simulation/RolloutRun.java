@@ -94,6 +94,9 @@ final class RolloutRun {
     private final VoterAdjuster voterAdjuster;
     private boolean isCalling;
 
+    /** The release that the operator wants all nodes to have. */
+    private int target;
+
     private RolloutRun(long seed, SimSite site, HangingWorkers workers) {
         this.random = new SeededRandom(seed ^ 0x2011);
         this.site = site;
@@ -134,6 +137,7 @@ final class RolloutRun {
 
     private void work() {
         int release = takeovers.serving();
+        target = release;
         long size = random.pick(List.of(2, 3, 3, 3, 4, 5));
         for (int i = 0; i < size; i++) {
             newNode(i > 0 || random.chance(0.7), release);
@@ -164,7 +168,7 @@ final class RolloutRun {
     private int rollOut(int from, int to) {
         int rollbackAfter = random.chance(0.3) ? 1 + random.below(roster.size()) : Integer.MAX_VALUE;
         for (int done = 0; ; done++) {
-            int target = done < rollbackAfter ? to : from;
+            target = done < rollbackAfter ? to : from;
             List<RolloutNode> outdated = nodes(node -> node.release != target);
             if (outdated.isEmpty()) {
                 return target;
@@ -234,10 +238,31 @@ final class RolloutRun {
         RolloutNode successor = startSuccessor(node, release);
         if (surges) {
             await(successor + " has started", RETURN_MILLIS, () -> isHealthy() || isBlocked());
+            confirmRollback();
             stop(node, how);
             roster.remove(node);
         }
         return successor;
+    }
+
+    /**
+     * Promotes a target that has served before, if its nodes have new names and ask for the command: because one is not
+     * ready without it, or because the operator has stopped the last serving replica before starting the next.
+     */
+    private void confirmRollback() {
+        if (!hasFreshNames || target == takeovers.serving() || !takeovers.hasServed(target)) {
+            return;
+        }
+        boolean isLast = nodes(this::serves).isEmpty();
+        Predicate<RolloutNode> asks = node -> node.asksForConfirmation() || isLast && node.asksForAnotherRelease();
+        for (RolloutNode node : nodes(asks.and(each -> each.replicates(target)))) {
+            tell(node + " is promoted");
+            count("confirmed rollbacks");
+            takeovers.promoted(target);
+            Services services = node.application.orElseThrow().services();
+            node.machine.execute(() -> services.promote(Journal.SERVICE));
+            await("the rollback", RETURN_MILLIS, () -> !asks.test(node));
+        }
     }
 
     // ---- faults
@@ -473,6 +498,7 @@ final class RolloutRun {
     /** Waits until the group is healthy and the service answers, checks the journal, and ends the step. */
     private void settle() {
         await("all nodes are ready", RETURN_MILLIS, this::isHealthy);
+        confirmRollback();
         awaitService(RETURN_MILLIS);
         await("all nodes are ready", RETURN_MILLIS, this::isHealthy);
         checkJournal(random.pick(roster));

@@ -33,16 +33,16 @@ class ServiceRolloutsTest {
 
     /**
      * Version level 0 has three faults: it replays a call that has ended every JVM, lets a restarted node bring back
-     * its old release, and drops a component that the serving release lacks. Each search begins at a seed that has
-     * shown the fault before.
+     * its old release, and drops a component that the serving release lacks. Level 1 lets the successors of old pods
+     * bring their release back. Each search begins at a seed that has shown the fault before.
      */
     @ParameterizedTest
     @Tag("full")
-    @CsvSource({"Discarded, 31", "Deliberate, 1", "Whole, 2"})
-    void checker_detects_each_fault_of_the_first_version_level(String rule, long firstSeed) {
+    @CsvSource({"0, Discarded, 31", "0, Deliberate, 1", "0, Whole, 2", "1, Deliberate, 3"})
+    void checker_detects_each_fault_of_an_earlier_version_level(int level, String rule, long firstSeed) {
         for (long seed = firstSeed; seed <= MAX_SEEDS; seed++) {
             try {
-                RolloutRun.run(seed, firstLevel());
+                RolloutRun.run(seed, at(level));
             } catch (AssertionError e) {
                 if (e.getMessage().startsWith("seed " + seed + ": " + rule + ": ")) {
                     System.out.println(rule + " is violated with seed " + seed);
@@ -53,11 +53,11 @@ class ServiceRolloutsTest {
         throw new AssertionError(rule + " is never violated");
     }
 
-    private static ModelFactory firstLevel() {
+    private static ModelFactory at(int level) {
         return new WrappedFactory(new ServicesFactory()) {
             @Override
             public WireVersion wire() {
-                return new WireVersion(wrapped.wire().major(), 0);
+                return new WireVersion(wrapped.wire().major(), level);
             }
 
             @Override

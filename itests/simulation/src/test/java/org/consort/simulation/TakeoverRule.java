@@ -7,8 +7,9 @@ import java.util.TreeSet;
 
 /**
  * The rule <em>Deliberate</em> of a {@link RolloutRun}: another release answers calls only after enough of its replicas
- * were deployed, or after the last serving replica has stopped gracefully beside a deployed one. The rule knows only
- * what the operator did and what the callers got. A <em>step</em> lasts from one healthy group to the next.
+ * were deployed, or after the last serving replica has stopped gracefully beside a deployed one, or on a command. A
+ * node with a new name and a release that has served before is not deployed. The rule knows only what the operator did
+ * and what the callers got. A <em>step</em> lasts from one healthy group to the next.
  */
 final class TakeoverRule {
 
@@ -24,10 +25,9 @@ final class TakeoverRule {
     /** The nodes whose replica may not have served at some time in this step. */
     private final Set<RolloutNode> interrupted = new HashSet<>();
 
-    /** The releases that were deployed in this step, and those among them that win a tie. */
+    /** The releases that were deployed in this step. */
     private final Set<Integer> deployments = new TreeSet<>();
 
-    private final Set<Integer> winsTie = new TreeSet<>();
     private final Set<Integer> permitted = new TreeSet<>();
     private boolean hasGracefulStop;
     private int serving;
@@ -44,6 +44,10 @@ final class TakeoverRule {
         return serving;
     }
 
+    boolean hasServed(int release) {
+        return served.contains(release);
+    }
+
     /** Returns true if the operator's actions in this step allow the release to take over. */
     boolean permits(int release) {
         return permitted.contains(release);
@@ -57,18 +61,20 @@ final class TakeoverRule {
 
     /** Records that a node starts with another release than before, or with a name that the group does not know. */
     void deployed(RolloutNode node, boolean isUnknown) {
-        if (node.hasReplica) {
+        if (node.hasReplica && (!isUnknown || node.release == serving || !served.contains(node.release))) {
             deployed.add(node);
             reinforcements.remove(node);
             if (node.release == serving) {
                 reinforcements.add(node);
             }
             deployments.add(node.release);
-            if (!isUnknown || !served.contains(node.release)) {
-                winsTie.add(node.release);
-            }
         }
         interrupted(node, false);
+    }
+
+    /** Records the operator's command that a release takes over. */
+    void promoted(int release) {
+        permitted.add(release);
     }
 
     /** Records that a node's replica stops, crashes or hangs. */
@@ -86,9 +92,8 @@ final class TakeoverRule {
             int release = candidate.release;
             long count =
                     deployed.stream().filter(node -> node.release == release).count();
-            boolean isEnough = count > remaining || count == remaining && winsTie.contains(release);
             if (release != serving
-                    && (deployments.contains(release) && isEnough || hasGracefulStop && remaining == 0)) {
+                    && (deployments.contains(release) && count >= remaining || hasGracefulStop && remaining == 0)) {
                 permitted.add(release);
             }
         }
@@ -114,7 +119,6 @@ final class TakeoverRule {
         deployed.removeIf(node -> node.release == serving || !roster.contains(node));
         interrupted.clear();
         deployments.clear();
-        winsTie.clear();
         permitted.clear();
         hasGracefulStop = false;
     }

@@ -163,7 +163,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
         comparedFields = differingFields;
         pendingOperations = service.state().operationCount();
         pendingBytes = service.state().operationBytes();
-        executor.begin(service.state().checkpoint(), service.state().operations(), acceptsMismatches, differingFields);
+        executor.begin(service.state(), acceptsMismatches, differingFields);
         service.machine().watch(registered);
     }
 
@@ -260,6 +260,18 @@ final class AttachedObject implements ObjectExecutor.Listener {
         attemptFailed(attempted.map(SpeculativeResult::calls).orElse(List.of()), cause);
     }
 
+    /** Fails the call in which this primary hangs, and the primary itself, if another replica can take over. */
+    void abandonAttempt(String why) {
+        boolean hasSuccessor = service.replicas().all().stream()
+                .anyMatch(replica -> !replica.member().equals(service.self())
+                        && service.releases().isCurrent(replica));
+        if (isAttempting && hasSuccessor) {
+            TimeoutException cause = new TimeoutException("the primary was replaced, and the call undone: " + why);
+            failCalls(executor.attemptedCall().stream().toList(), cause);
+            failed("execute a call", cause);
+        }
+    }
+
     /** Executes a read-only call. {@code then} receives an empty result if this object cannot answer the call. */
     void read(byte[] request, Consumer<Optional<ByteBuffer>> then) {
         if (reads.size() >= PENDING_READS || readBytes > PENDING_READ_BYTES) {
@@ -335,25 +347,28 @@ final class AttachedObject implements ObjectExecutor.Listener {
         service.replication().attempted(attempt);
     }
 
-    /**
-     * Handles a failed speculative attempt. Writes a failure without a state change to the log as the outcome of the
-     * calls, so that the next primary does not execute them again and fail in the same way.
-     */
     @Override
     public void attemptFailed(List<ServiceCall> calls, Throwable cause) {
+        failCalls(calls, cause instanceof Error ? cause : new IllegalStateException(LocalReplica.whyUndone(cause)));
+        if (cause instanceof Error || calls.isEmpty()) {
+            failed("execute a call", cause);
+        } else {
+            owner.changeFailed(cause);
+        }
+    }
+
+    /**
+     * Writes a failure without a state change to the log as the outcome of the calls, so that the next primary does not
+     * execute them again and fail in the same way.
+     */
+    private void failCalls(List<ServiceCall> calls, Throwable thrown) {
         if (!calls.isEmpty()) {
-            ByteBuffer result = ResultCodec.thrown(
-                    cause instanceof Error ? cause : new IllegalStateException(LocalReplica.whyUndone(cause)));
+            ByteBuffer result = ResultCodec.thrown(thrown);
             service.replication()
                     .attempted(new SpeculativeResult(
                             calls,
                             calls.stream().map(call -> result.duplicate()).toList(),
                             StateChange.NONE));
-        }
-        if (cause instanceof Error || calls.isEmpty()) {
-            failed("execute a call", cause);
-        } else {
-            owner.changeFailed(cause);
         }
     }
 

@@ -54,7 +54,7 @@ final class CallRetries {
     void submit(PendingCall caller, String encoding, byte[] request) {
         long deadlineNanos = machine.context().nanoTime() + Services.DEFAULT_TIMEOUT.toNanos();
         Call call = new Call(numbers.incrementAndGet(), caller, encoding, request, deadlineNanos);
-        if (heldBytes.get() > 2L * Limits.UNCONFIRMED_BYTES) {
+        if (heldBytes.get() > Limits.WAITING_BYTES) {
             giveUp(call);
             return;
         }

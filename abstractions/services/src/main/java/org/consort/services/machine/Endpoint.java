@@ -16,6 +16,8 @@ final class Endpoint {
     private final Invoker invoker;
     private final Executor threads;
     private final BooleanSupplier isClosed;
+
+    /** The size of the calls that have or wait for a thread. A call whose future is pending belongs to the object. */
     private final AtomicLong pendingBytes = new AtomicLong();
 
     Endpoint(Invoker invoker, Executor threads, BooleanSupplier isClosed) {
@@ -31,7 +33,7 @@ final class Endpoint {
     /** Executes a call. {@code then} receives an empty result if the endpoint is closed or has too many calls. */
     void call(byte[] request, Consumer<Optional<ByteBuffer>> then) {
         long bytes = request.length + Limits.CALL_BYTES;
-        if (pendingBytes.addAndGet(bytes) > 2L * Limits.UNCONFIRMED_BYTES) {
+        if (pendingBytes.addAndGet(bytes) > Limits.WAITING_BYTES) {
             pendingBytes.addAndGet(-bytes);
             then.accept(Optional.empty());
             return;

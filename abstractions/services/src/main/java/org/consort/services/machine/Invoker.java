@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class Invoker {
 
     /** How long a method may take to complete the future that it has returned. */
-    private static final long MAX_MINUTES = 5;
+    static final long MAX_MINUTES = 5;
 
     /** Maximum length of the chain of services that are waiting for one nested call. */
     private static final int CHAIN_LIMIT = 1 << 10;

@@ -12,8 +12,11 @@ final class Levels {
     /** Only a deployment or an operator replaces the serving release; see {@link Deployments}. */
     static final int DEPLOYMENTS = 1;
 
+    /** Only an operator brings an earlier release back at nodes with new names. */
+    static final int SUCCESSORS = 2;
+
     /** The level of this version. */
-    static final int LATEST = 1;
+    static final int LATEST = 2;
 
     private Levels() {}
 }

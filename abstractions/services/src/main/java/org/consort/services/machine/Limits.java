@@ -30,6 +30,9 @@ final class Limits {
     /** Maximum total size in bytes of the calls whose result the replicas have not agreed on yet. */
     static final int UNCONFIRMED_BYTES = 16 << 20;
 
+    /** Maximum total size in bytes of the calls that wait at one node for a busy service or endpoint. */
+    static final long WAITING_BYTES = 2L * UNCONFIRMED_BYTES;
+
     /** How much more than its request a waiting call counts, so that a limit of bytes also limits their number. */
     static final long CALL_BYTES = UNCONFIRMED_BYTES / UNCONFIRMED_CALLS;
 

@@ -64,6 +64,9 @@ final class LocalReplica {
 
     private int standbyTicks;
 
+    /** Whether the object has waited for another release since it began to stand by. */
+    private boolean hasWaited;
+
     /** The number of ticks for which the service has been waiting for a replica to stand by or to serve. */
     private int interruptedTicks;
 
@@ -183,8 +186,11 @@ final class LocalReplica {
     private void updateStandby() {
         Optional<StandbyStatus> before = standby;
         standbyTicks = before.isEmpty() ? 0 : standbyTicks;
+        hasWaited = before.filter(status -> hasWaited || status.state() == StandbyStatus.State.WAITING)
+                .isPresent();
         standby = role().filter(role -> role.is(Role.STANDBY) && object.isPresent() && !isSubmitting)
-                .map(role -> StandbyStatus.of(service().orElseThrow(), role, standbyTicks, interruptedTicks));
+                .map(role ->
+                        StandbyStatus.of(service().orElseThrow(), role, standbyTicks, interruptedTicks, hasWaited));
         if (!standby.equals(before)) {
             conditions.showStandby(standby);
             machine.registered(name)
@@ -512,7 +518,7 @@ final class LocalReplica {
 
     /**
      * Reports a call that has been running for too long. The object counts as failed if it
-     * {@linkplain AttachedObject#isHoldingUp holds up} the service.
+     * {@linkplain AttachedObject#isHoldingUp holds up} the service, or hangs as a primary.
      *
      * @param why a description of the stalled call, or an empty string if there is none
      */
@@ -522,6 +528,8 @@ final class LocalReplica {
                 && isServing
                 && attached.filter(AttachedObject::isHoldingUp).isPresent()) {
             failed("keep up with the other replicas", new IllegalStateException(why));
+        } else if (!why.isEmpty() && object.filter(RegisteredObject::hangs).isPresent()) {
+            attached.ifPresent(current -> current.abandonAttempt(why));
         }
     }
 

@@ -86,6 +86,11 @@ final class ObjectExecutor {
 
     private byte[] lastWhole = new byte[0];
     private volatile Optional<byte[]> runningRead = Optional.empty();
+    private volatile Optional<ServiceCall> attemptedCall = Optional.empty();
+
+    /** The object's own release has written each checkpoint after this index. */
+    private volatile long takeoverIndex = Long.MAX_VALUE;
+
     private volatile boolean hasFailed;
     private volatile boolean over;
     private volatile boolean isRunning;
@@ -112,11 +117,10 @@ final class ObjectExecutor {
      * @param differingFields the fields whose initial values differ from another replica's. Each has to be a part of
      *     the state, and so be changed by the load
      */
-    void begin(
-            Checkpoint checkpoint,
-            List<ServiceOperation> operations,
-            boolean acceptsMismatches,
-            List<String> differingFields) {
+    void begin(ServiceState state, boolean acceptsMismatches, List<String> differingFields) {
+        Checkpoint checkpoint = state.checkpoint();
+        List<ServiceOperation> operations = state.operations();
+        takeoverIndex = state.forkIndex() > 0 ? state.forkIndex() : Long.MAX_VALUE;
         post("load the state", () -> {
             if (registered.diverged().getAndSet(false) || !executed.isAt(checkpoint, operations)) {
                 load(checkpoint);
@@ -153,6 +157,9 @@ final class ObjectExecutor {
         executed.clear();
         if (registered.isStateful()) {
             registered.object().load(checkpoint.open());
+            if (checkpoint.through() > takeoverIndex) {
+                registered.object().checkReplaced(checkpoint.sizeBytes());
+            }
         }
         executed.startAt(checkpoint);
         lastWhole = new byte[0];
@@ -217,11 +224,14 @@ final class ObjectExecutor {
             List<ByteBuffer> results = new ArrayList<>();
             for (int bytes = 0; results.size() < calls.size() && bytes <= RESULTS_BYTES; ) {
                 ServiceCall call = calls.get(results.size());
+                attemptedCall = Optional.of(call);
                 try {
                     results.add(registered.invoker().invoke(call.request()));
                 } catch (RuntimeException | Error e) {
                     abortAttempt(List.of(call), e);
                     return;
+                } finally {
+                    attemptedCall = Optional.empty();
                 }
                 bytes += results.get(results.size() - 1).remaining();
             }
@@ -233,6 +243,11 @@ final class ObjectExecutor {
                 abortAttempt(done, e);
             }
         });
+    }
+
+    /** Returns the call that the object is executing speculatively, if any. */
+    Optional<ServiceCall> attemptedCall() {
+        return attemptedCall;
     }
 
     private void abortAttempt(List<ServiceCall> calls, Throwable cause) {

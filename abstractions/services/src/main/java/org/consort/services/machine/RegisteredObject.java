@@ -155,6 +155,10 @@ final class RegisteredObject {
         return invoker.running().filter(RunningCall::isStalled).isPresent();
     }
 
+    boolean hangs() {
+        return invoker.running().filter(RunningCall::hangs).isPresent();
+    }
+
     ServiceProperties properties() {
         return latest().properties;
     }

@@ -59,7 +59,7 @@ final class Releases {
     Releases(ReplicatedService service) {
         this.service = service;
         this.replicas = service.replicas();
-        this.deployments = new Deployments(replicas);
+        this.deployments = new Deployments(replicas, service.machine()::level);
     }
 
     Deployments deployments() {
@@ -121,6 +121,17 @@ final class Releases {
                 && pending().findAny().isPresent();
     }
 
+    /**
+     * Returns true if the replica may be part of a rollback that would stop the last serving replica, although its
+     * release can't take over by itself.
+     */
+    boolean needsConfirmation(Replica replica) {
+        long rank = replicas.with(Role.STANDBY).stream()
+                .filter(other -> other.release().equals(replica.release()) && other.since() <= replica.since())
+                .count();
+        return deployments.isUnconfirmed(replica) && rank >= service.serving().size();
+    }
+
     /** Returns the standby replicas that were deployed since the last takeover, the earliest first. */
     private Stream<Replica> pending() {
         return replicas.with(Role.STANDBY).stream()
@@ -158,7 +169,7 @@ final class Releases {
             next = replica.release();
             return;
         }
-        Arrival arrival = deployments.loaded(replica);
+        Arrival arrival = deployments.loaded(replica, isCandidate(replica.release()));
         if (arrival != Arrival.RESTART && lead(replica.release()) >= (arrival == Arrival.AMBIGUOUS ? 1 : 0)) {
             next = replica.release();
         }
@@ -168,7 +179,7 @@ final class Releases {
     void served(Replica replica) {
         if (!isLevelZero()
                 && !replica.release().equals(NONE)
-                && deployments.loaded(replica) != Arrival.RESTART
+                && deployments.loaded(replica, true) != Arrival.RESTART
                 && lead(next) < 0) {
             next = current;
         }
@@ -210,9 +221,7 @@ final class Releases {
     /** Begins to remember deployments, because the version level has been raised. May be called repeatedly. */
     void levelChanged() {
         if (!isLevelZero() && !current.equals(NONE)) {
-            replicas.all().stream()
-                    .filter(replica -> replica.is(Role.READY) || replica.is(Role.STANDBY))
-                    .forEach(deployments::adopt);
+            deployments.levelChanged();
         }
     }
 

@@ -3,6 +3,7 @@ package org.consort.services.machine;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.consort.service.Services;
@@ -12,6 +13,9 @@ import org.consort.spi.service.ServiceMethod;
 final class RunningCall {
 
     private static final int STALLED_SECONDS = 5;
+
+    /** Longer than the wait for a method's future, whose timeout fails only the call. */
+    private static final long HANGING_SECONDS = TimeUnit.MINUTES.toSeconds(Invoker.MAX_MINUTES + 1);
 
     private record Dependency(PendingCall call, int sinceSeconds) {}
 
@@ -65,6 +69,11 @@ final class RunningCall {
     /** Whether the call has run for at least {@link Services#DEFAULT_TIMEOUT}. */
     boolean isOverdue() {
         return seconds.get() >= Services.DEFAULT_TIMEOUT.toSeconds();
+    }
+
+    /** Whether the call has run for so long that it is not expected to end. */
+    boolean hangs() {
+        return seconds.get() >= HANGING_SECONDS;
     }
 
     /** Whether the call has run for so long that operators are told about it. */

@@ -70,10 +70,13 @@ final class ServiceConditions {
     }
 
     void showStandby(Optional<StandbyStatus> status) {
-        status.filter(each -> each.state() == StandbyStatus.State.UNEXPECTED)
-                .ifPresentOrElse(
-                        each -> raise(Topic.STANDBY, Kind.MODEL_DEGRADED, each.message(), Optional.empty()),
-                        () -> clear(Topic.STANDBY));
+        switch (status.map(StandbyStatus::state).orElse(StandbyStatus.State.WAITING)) {
+            case UNEXPECTED ->
+                raise(Topic.STANDBY, Kind.MODEL_DEGRADED, status.orElseThrow().message(), Optional.empty());
+            case UNCONFIRMED ->
+                raise(Topic.STANDBY, Kind.MODEL_FAILED, status.orElseThrow().message(), Optional.empty());
+            default -> clear(Topic.STANDBY);
+        }
     }
 
     /** Raises a condition while a rollout depends on the last replica of the serving release. */

@@ -23,14 +23,17 @@ record StandbyStatus(State state, String message) {
         WAITING,
         /** The node is ready, but the rollout is not going as expected. */
         UNEXPECTED,
+        /** The node is not ready, so that a rollback waits for the operator while the other release still serves. */
+        UNCONFIRMED,
         /** The replica's release is taking over the service from another release. */
         TAKING_OVER,
         /** The replica's release should serve, but cannot obtain the state until an operator intervenes. */
         BLOCKED
     }
 
+    /** Returns true if the application may start, which it must do to take the operator's command. */
     boolean isReady() {
-        return state == State.WAITING || state == State.UNEXPECTED;
+        return state == State.WAITING || state == State.UNEXPECTED || state == State.UNCONFIRMED;
     }
 
     /**
@@ -38,16 +41,17 @@ record StandbyStatus(State state, String message) {
      *
      * @param ticks the number of ticks for which the replica has been standing by
      * @param interruptedTicks the number of ticks for which no replica has served
+     * @param wasWaiting whether the node has been ready beside a serving replica. It then stays ready
      */
-    static StandbyStatus of(ReplicatedService service, Replica replica, int ticks, int interruptedTicks) {
+    static StandbyStatus of(
+            ReplicatedService service, Replica replica, int ticks, int interruptedTicks, boolean wasWaiting) {
         Releases releases = service.releases();
         String own = "release '" + replica.release() + "'";
         if (releases.isBlocked() && !service.hasUnsavedResults()) {
             return new StandbyStatus(
                     State.UNEXPECTED,
                     "no replica serves. Start release '" + releases.current() + "' on any node. To continue with " + own
-                            + " instead, call Services.promote or run 'consort:service promote " + service.name()
-                            + " --force' on this node");
+                            + " instead, " + howToPromote(service));
         } else if (releases.isBlocked()) {
             return new StandbyStatus(
                     State.BLOCKED,
@@ -65,6 +69,12 @@ record StandbyStatus(State state, String message) {
                             own + " can't take over, because the checkpoint of release '" + releases.current()
                                     + "' has failed: " + failure
                                     + ". If both releases apply the same rules, give them the same name");
+        } else if (!wasWaiting && releases.needsConfirmation(replica)) {
+            return new StandbyStatus(
+                    State.UNCONFIRMED,
+                    own + " was replaced by release '" + releases.current() + "', and a node with a new name may only"
+                            + " stand in for a lost one. Finish the rollout, or confirm the rollback: "
+                            + howToPromote(service));
         } else if (interruptedTicks >= INTERRUPTION_TICKS) {
             return new StandbyStatus(
                     State.UNEXPECTED,
@@ -82,6 +92,10 @@ record StandbyStatus(State state, String message) {
                         State.UNEXPECTED,
                         waiting + ". It can't take over after a crash, so finish the rollout or roll it back"
                                 + hint(replica.release(), releases.current()));
+    }
+
+    private static String howToPromote(ReplicatedService service) {
+        return "call Services.promote or run 'consort:service promote " + service.name() + " --force' on this node";
     }
 
     private static String hint(String release, String other) {

@@ -43,6 +43,11 @@ class DeploymentsTest extends InventoryFixture {
         run(at, name);
     }
 
+    private void addPod(String name) {
+        cluster.join();
+        run(cluster.nodes.size() - 1, name);
+    }
+
     private void assertServing(String name) {
         assertEquals(
                 name,
@@ -81,8 +86,7 @@ class DeploymentsTest extends InventoryFixture {
 
         for (int replaced = 0; replaced < 2; replaced++) {
             cluster.crash(0);
-            cluster.join();
-            run(3, "old");
+            addPod("old");
         }
 
         assertServing("new");
@@ -118,14 +122,75 @@ class DeploymentsTest extends InventoryFixture {
         assertServing("old");
     }
 
-    @Test
-    void rollback_with_new_pod_names_takes_over_with_a_majority() {
+    @ParameterizedTest
+    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
+    void successors_of_old_pods_wait_while_the_new_release_is_stopped(String replication) {
+        algorithm = replication;
         rollOutToHalf();
+        reserve(1, 10);
+        for (int replaced = 0; replaced < 2; replaced++) {
+            cluster.leave(0);
+            addPod("old");
+        }
 
-        for (String serving : List.of("new", "new", "old")) {
-            cluster.join();
-            run(cluster.nodes.size() - 1, "old");
-            assertServing(serving);
+        cluster.leave(0);
+        assertServing("new");
+        cluster.leave(0);
+        assertServing(NONE);
+        addPod("new");
+
+        assertServing("new");
+        assertReserved(10);
+    }
+
+    @Test
+    void rollback_with_new_pod_names_stops_before_the_last_replica_until_it_is_confirmed() {
+        runAll(3, "old");
+        for (int at = 0; at < 3; at++) {
+            restart(at, "new");
+        }
+        reserve(1, 10);
+
+        addPod("old");
+        assertHealthy();
+        cluster.leave(0);
+        addPod("old");
+        restart(3, "old");
+        cluster.leave(0);
+
+        assertServing("new");
+        assertEquals(List.of(), cluster.nodes.get(1).kinds());
+        assertCondition(2, Kind.MODEL_FAILED, "confirm the rollback");
+        cluster.settled(cluster.at(2).ready(NAME));
+
+        cluster.settled(cluster.at(2).promote(NAME));
+        assertServing("old");
+        assertReserved(10);
+        assertHealthy();
+    }
+
+    @Test
+    void successors_of_a_release_that_was_replaced_at_level_1_take_over_only_until_the_raise() {
+        for (boolean isRaised : List.of(false, true)) {
+            Cluster old = new Cluster(4, Levels.DEPLOYMENTS);
+            for (int at = 0; at < 4; at++) {
+                if (at == 2 && isRaised) {
+                    old.raiseLevel();
+                }
+                old.at(at)
+                        .replicate(Inventory.class, NAME, new Warehouse(100))
+                        .release(at == 1 ? "new" : "old")
+                        .active();
+                old.settle();
+            }
+
+            assertEquals(
+                    isRaised ? Role.READY : Role.STANDBY,
+                    old.at(0).list().get(NAME).replicas().stream()
+                            .filter(replica -> replica.release().equals("new"))
+                            .findFirst()
+                            .orElseThrow()
+                            .role());
         }
     }
 

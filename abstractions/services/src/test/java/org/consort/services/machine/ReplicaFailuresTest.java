@@ -8,11 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.consort.Group.Condition.Kind;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
 import org.consort.service.ServiceInvocationException;
+import org.consort.service.ServiceSpec;
 import org.consort.services.machine.Inventory.Warehouse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -128,6 +130,35 @@ class ReplicaFailuresTest extends InventoryFixture {
         cluster.tick(1);
 
         assertEquals(List.of(List.of(Kind.MODEL_DEGRADED)), seen);
+        assertHealthy();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {300, 360})
+    void primary_is_replaced_after_six_minutes_and_only_its_call_fails(int duration) {
+        algorithm = ServiceSpec.HOT_STANDBY;
+        release = Optional.of("unchanged");
+        Cluster.Node node = cluster.nodes.get(0);
+        start(0, new Warehouse(100) {
+            @Override
+            public CompletableFuture<Boolean> reserve(int quantity) {
+                for (int seconds = 0; quantity == 7 && seconds < duration; seconds++) {
+                    node.fireTimers();
+                }
+                return super.reserve(quantity);
+            }
+        });
+        start(1, new Warehouse(100));
+
+        List<CompletableFuture<Boolean>> calls =
+                Stream.of(1, 2, 7, 20).map(proxy(2)::reserve).toList();
+        cluster.tick(3);
+
+        boolean hangs = duration == 360;
+        assertEquals(
+                List.of(false, false, hangs, false),
+                calls.stream().map(CompletableFuture::isCompletedExceptionally).toList());
+        assertReserved(hangs ? 23 : 30);
         assertHealthy();
     }
 
