@@ -53,11 +53,14 @@ class ProtocolPagesTest {
 
     @Test
     void documented_costs_of_the_ring_protocol_match_the_simulator() throws IOException {
-        Formula oneFramePerHop = new Formula("5(n − 1)/2", n -> 5 * (n - 1) / 2);
         check(
                 "docs/internals/ring.md",
                 own("ring"),
-                new Formulas(oneFramePerHop, ONE_COPY_EACH, EQUAL_SHARES, oneFramePerHop));
+                new Formulas(
+                        new Formula("(7n − 9)/2 − 1/n", n -> (7 * n - 9) / 2 - 1 / n),
+                        ONE_COPY_EACH,
+                        EQUAL_SHARES,
+                        new Formula("2n − 1 − 1/n", n -> 2 * n - 1 - 1 / n)));
     }
 
     @Test

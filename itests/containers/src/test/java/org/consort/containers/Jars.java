@@ -201,7 +201,7 @@ final class Jars {
 
     /**
      * Returns a copy of a bundle, with bundle version 0.1.1, in which the factory class declares the given wire version
-     * instead of 1.0.
+     * instead of 1.x.
      */
     static Path withWireVersion(String bundle, String factory, String wire, Path folder) throws IOException {
         Path copy = folder.resolve(bundle + "-" + wire + ".jar");
@@ -209,9 +209,9 @@ final class Jars {
             if (name.equals(factory)) {
                 // Patch the string in the constant pool, where it is stored as a tag, a length and the characters.
                 String pool = new String(bytes, StandardCharsets.ISO_8859_1);
-                String patched = pool.replace("\1\0\0031.0", "\1\0\003" + wire);
+                String patched = pool.replaceAll("\1\0\0031\\.\\d", "\1\0\003" + wire);
                 if (patched.equals(pool)) {
-                    throw new IllegalStateException(factory + " has no wire version 1.0");
+                    throw new IllegalStateException(factory + " has no wire version 1.x");
                 }
                 return patched.getBytes(StandardCharsets.ISO_8859_1);
             }

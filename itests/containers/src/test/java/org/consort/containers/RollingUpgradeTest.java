@@ -21,7 +21,7 @@ class RollingUpgradeTest {
 
     @Test
     void protocol_and_model_with_a_new_minor_wire_version_are_upgraded_node_by_node() throws Exception {
-        Path ring = Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "1.1", folder);
+        Path ring = Jars.withWireVersion("consort-ring", "org/consort/ring/RingFactory.class", "1.9", folder);
         Path control = Jars.withWireVersion(
                 "consort-control", "org/consort/control/machine/ControlFactory.class", "1.1", folder);
         try (ContainerGroup group = new ContainerGroup(folder, "a", "b", "c")) {
@@ -40,7 +40,7 @@ class RollingUpgradeTest {
             group.awaitEqual();
             group.assertOnlyBusy();
             for (int i = 0; i < group.size(); i++) {
-                assertTrue(group.ask(i, "report").get("wire.protocols").contains("ring/1.1"), "protocol of " + i);
+                assertTrue(group.ask(i, "report").get("wire.protocols").contains("ring/1.9"), "protocol of " + i);
                 assertTrue(group.ask(i, "report").get("wire.models").contains("control/1.1"), "model of " + i);
             }
             assertEquals(view, group.ask(0, "report").get("view.number"), "a view was formed");
@@ -56,7 +56,7 @@ class RollingUpgradeTest {
                     "a refusal by the group",
                     () -> group.ask(2, "report")
                             .get("why")
-                            .contains("the joiner's protocol 'ring' uses wire version 2.0, but the group uses 1.0"),
+                            .contains("the joiner's protocol 'ring' uses wire version 2.0, but the group uses 1.1"),
                     () -> group.ask(2, "report") + group.get(0).log());
             group.awaitProgress(0);
 

@@ -54,6 +54,32 @@ final class DataFrame {
                 .putRange(block.slab(), block.offset(), block.length());
     }
 
+    /** Writes the body of a frame that has only one number, for the {@link Shortcut}. */
+    static Frame writeNumber(Frame frame, long number, int origin) {
+        return frame.putLong(0)
+                .putLong(0)
+                .putLong(number)
+                .putInt(1)
+                .putByte(origin)
+                .putInt(1)
+                .putInt(0);
+    }
+
+    /** Applies the body that {@link #writeNumber} wrote, unless earlier numbers are missing. Returns its number. */
+    long applyNumber(ByteReader in) {
+        in.skip(2 * Long.BYTES);
+        long number = in.getCounter();
+        in.check(in.getInt() == 1, "a shortcut has one range");
+        NumberRange range = NumberRange.readOne(in, ring.size());
+        in.check(range.count() == 1 && range.origin() < ring.self() && in.getInt() == 0, "not a shortcut");
+        in.atEnd();
+        if (number == log.numbers().known() + 1) {
+            log.numbers().append(range.origin());
+            log.advance(0, 0);
+        }
+        return number;
+    }
+
     /**
      * Applies the body of a frame.
      *
@@ -134,7 +160,7 @@ final class DataFrame {
         BlockOrder numbers = log.numbers();
         long number = in.getLong();
         int runs = in.getInt();
-        boolean whole = runs == 0 || number <= numbers.known() + 1;
+        boolean whole = runs == 0 || number <= log.arrived() + 1;
         for (int i = 0; i < runs; i++) {
             int origin = in.getByte();
             int count = in.getInt();
@@ -143,6 +169,7 @@ final class DataFrame {
                     numbers.append(origin);
                 }
             }
+            log.arrivedUpTo(whole ? number - 1 : 0);
         }
         return whole;
     }

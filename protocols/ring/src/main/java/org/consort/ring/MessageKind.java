@@ -5,7 +5,7 @@ package org.consort.ring;
  */
 final class MessageKind {
 
-    /** Sent around the ring: watermarks, a part of the total order, and blocks. */
+    /** Sent around the ring: watermarks, a part of the total order, and blocks. Also used by the {@link Shortcut}. */
     static final int DATA = 1;
     /** To the successor: asks from which blocks the sender should start or resume sending. */
     static final int HELLO = 2;
@@ -45,7 +45,7 @@ final class MessageKind {
     static final int READ = 16;
     /**
      * The response to READ: the sender has not stopped ordering in this view. It contains the last block number that
-     * the sender covers.
+     * the sender covers. Also the confirmation of a {@link Shortcut}.
      */
     static final int RUNNING = 17;
     /** To all members: a liveness probe that lists the members from which the sender receives frames. */

@@ -147,16 +147,13 @@ final class ReadIndex {
      * Handles the response of a member that has not stopped ordering. The response contains the last block number that
      * the responding member covers.
      */
-    void running(RingView ring, ReceivedFrame frame) {
-        long round = frame.in().getCounter();
-        long covered = frame.in().getCounter();
-        frame.in().atEnd();
+    void running(RingView ring, int from, long round, long covered) {
         Query query = open;
         if (query == null || query.round != round) {
             return;
         }
-        query.running.set(frame.from());
-        if (query.number == UNKNOWN && ring.topology().coversStable(frame.from())) {
+        query.running.set(from);
+        if (query.number == UNKNOWN && ring.topology().coversStable(from)) {
             query.number = covered;
         }
         closeIfAnswered(ring, query);

@@ -15,7 +15,7 @@ import org.osgi.service.component.annotations.Component;
 @Component(service = ProtocolFactory.class, property = "consort.protocol=" + RingFactory.TYPE)
 public final class RingFactory implements ProtocolFactory {
 
-    private static final String WIRE = "1.0";
+    private static final String WIRE = "1.1";
 
     /** The type name that identifies this protocol. */
     public static final String TYPE = "ring";

@@ -31,6 +31,7 @@ final class RingView {
     private final DataFrame data;
     private final SuccessorSender successor;
     private final SuccessorHandshake handshake;
+    private final Shortcut shortcut;
     private final VoteCollector collector;
     private final ViewChangeAcceptor acceptor;
     private final ViewChangeCoordinator coordinator;
@@ -72,6 +73,7 @@ final class RingView {
         data = new DataFrame(log);
         successor = new SuccessorSender(log, context);
         handshake = new SuccessorHandshake(successor, topology, context);
+        shortcut = new Shortcut(log, sender, context);
         collector = new VoteCollector(topology, context);
         acceptor = new ViewChangeAcceptor(log, sender, status);
         monitor = new ResponseMonitor(log, status, context);
@@ -224,7 +226,8 @@ final class RingView {
 
     void burstEnd(long nowNanos) {
         if (!acceptor.isFrozen()) {
-            log.advance(0, 0);
+            log.advance(shortcut.stable(), 0);
+            shortcut.announce();
             successor.flush();
         }
         if (topology.hasNeighbours() && successor.isReady()) {
@@ -272,7 +275,7 @@ final class RingView {
                 // Nothing to do: both members are in this ring, so there is no decision to report.
             }
             case MessageKind.READ -> reads.onQuery(this, frame);
-            case MessageKind.RUNNING -> reads.running(this, frame);
+            case MessageKind.RUNNING -> running(frame);
             case MessageKind.PROBE -> probe(frame, nowNanos);
             case MessageKind.CATCH_UP -> catchUp(frame.from(), frame.in());
             case MessageKind.BACKLOG -> backlog(frame, nowNanos);
@@ -464,11 +467,26 @@ final class RingView {
     }
 
     private void data(ReceivedFrame frame) {
-        if (acceptor.isFrozen() || frame.from() != topology.predecessor()) {
+        if (acceptor.isFrozen()) {
             return;
         }
-        if (!data.apply(frame.in())) {
-            sender.ready(topology.predecessor(), SuccessorSender.LOST, log);
+        if (frame.from() == topology.predecessor()) {
+            if (!data.apply(frame.in())) {
+                sender.ready(topology.predecessor(), SuccessorSender.LOST, log);
+            }
+        } else if (frame.from() == topology.sequencer() && topology.hasNeighbours()) {
+            shortcut.onNumber(data.applyNumber(frame.in()));
+        }
+    }
+
+    private void running(ReceivedFrame frame) {
+        long round = frame.in().getCounter();
+        long covered = frame.in().getCounter();
+        frame.in().atEnd();
+        if (round == Shortcut.ROUND) {
+            shortcut.onConfirmation(frame.from(), covered);
+        } else {
+            reads.running(this, frame.from(), round, covered);
         }
     }
 

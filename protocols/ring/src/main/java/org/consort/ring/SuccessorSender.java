@@ -139,7 +139,7 @@ final class SuccessorSender {
     }
 
     private boolean hasUnsent() {
-        if (!ring.successorIsSequencer() && sentNumber < log.covered()
+        if (!ring.successorIsSequencer() && sentNumber < log.passed()
                 || !ring.successorIsStabilizer() && sentStable < log.stable()
                 || !ring.successorIsLast() && sentEverywhere < log.everywhere()) {
             return true;
@@ -174,7 +174,7 @@ final class SuccessorSender {
 
     private long putRanges(Frame frame) {
         long first = sentNumber + 1;
-        long last = ring.successorIsSequencer() ? sentNumber : Math.min(log.covered(), sentNumber + NUMBERS_LIMIT);
+        long last = ring.successorIsSequencer() ? sentNumber : Math.min(log.passed(), sentNumber + NUMBERS_LIMIT);
         frame.putLong(first);
         int countAt = frame.fieldPosition();
         frame.putInt(0);

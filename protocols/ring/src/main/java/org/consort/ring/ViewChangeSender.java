@@ -169,7 +169,7 @@ final class ViewChangeSender {
     void ready(int to, int session, ViewLog log) {
         Frame frame = wire.begin(context.newFrame(), MessageKind.READY)
                 .putInt(session)
-                .putLong(log.numbers().known());
+                .putLong(log.arrived());
         long[] held = new long[ring.size()];
         for (int rank = 0; rank < held.length; rank++) {
             held[rank] = log.origin(rank).held();

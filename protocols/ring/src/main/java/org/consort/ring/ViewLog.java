@@ -11,10 +11,11 @@ import org.consort.spi.protocol.ProtocolContext;
  * The log of one ring at one member. It holds the blocks and their numbers in the total order, tracks which numbers are
  * known, covered, stable and delivered, and delivers the blocks.
  *
- * <p>There are three watermarks over the block numbers. A number is <i>covered</i> if this member holds both the number
- * and its block. A member forwards only covered numbers, so they are also held by all members from the sequencer to
- * this member. A number is <i>stable</i> if it is covered at the stabilizer, so its block survives failures and may be
- * delivered. A number is <i>everywhere</i> if it is covered at the last rank, so no member of the ring needs the block
+ * <p>There are four watermarks over the block numbers. A number is <i>covered</i> if this member holds both the number
+ * and its block. It has <i>passed</i> if it is covered and has arrived along the ring, not only by the
+ * {@link Shortcut}. A member forwards only such numbers, so they are covered by all members from the sequencer to this
+ * member. A number is <i>stable</i> if it is covered up to the stabilizer, so its block survives failures and may be
+ * delivered. A number is <i>everywhere</i> if it has passed the last rank, so no member of the ring needs the block
  * from this member any more. Bypassed members get the block from the {@link Backlog}.
  */
 final class ViewLog {
@@ -27,6 +28,7 @@ final class ViewLog {
     private final long[] coveredSeq;
     private final long[] deliveredSeq;
     private final long[] seenSeq;
+    private long arrived;
     private long covered;
     private long stable;
     private long everywhere;
@@ -65,6 +67,19 @@ final class ViewLog {
 
     long covered() {
         return covered;
+    }
+
+    /** Returns the last number that has arrived along the ring. */
+    long arrived() {
+        return ring.isSequencer() ? numbers.known() : arrived;
+    }
+
+    void arrivedUpTo(long number) {
+        arrived = Math.max(arrived, number);
+    }
+
+    long passed() {
+        return Math.min(covered, arrived());
     }
 
     long stable() {
@@ -188,10 +203,10 @@ final class ViewLog {
         stable = Math.max(stable, stableThere);
         everywhere = Math.max(everywhere, everywhereThere);
         if (ring.isStabilizer()) {
-            stable = Math.max(stable, covered);
+            stable = Math.max(stable, passed());
         }
         if (ring.isLast()) {
-            everywhere = Math.max(everywhere, covered);
+            everywhere = Math.max(everywhere, passed());
         }
         deliverTo(Math.min(stable, covered));
         release();

@@ -20,6 +20,7 @@ class ViewLogTest {
         ViewLog log = new SentFrames().log(last);
         log.numbers().append(0);
         log.numbers().append(1);
+        log.arrivedUpTo(2);
         log.take(1, block(1));
         log.advance(0, 0);
         assertEquals(0, log.stable(), "the first number has no block here");
