@@ -2,8 +2,8 @@ package org.consort.service;
 
 /**
  * Thrown to the caller when the service executed the call and threw an exception that the method does not declare, or
- * whose class has no constructor with a message. Effects that the call had before it threw are not undone. This
- * represents the service's own exception, so it is not a {@link org.consort.ConsortException}.
+ * whose class has no constructor with a message or without parameters. Effects that the call had before it threw are
+ * not undone. This represents the service's own exception, so it is not a {@link org.consort.ConsortException}.
  */
 public final class ServiceInvocationException extends RuntimeException {
 

@@ -128,6 +128,9 @@ class FrozenFramesTest {
                     frames.add(sim.clock().nowNanos() + " " + from.name() + " " + HEX.formatHex(bytes));
                 }
             });
+            // A single block takes the ring's shortcut.
+            sim.submit("b", Delivery.ATOMIC);
+            pass(sim, 50);
             for (Fault fault : List.of(new Fault.Leave("d"), new Fault.Crash("a", true, -1))) {
                 submitAtEveryLevel(sim);
                 sim.inject(fault);

@@ -95,12 +95,13 @@ final class RolloutNode {
     /** Returns true if the node tells the operator to start the release that has served last. */
     boolean asksForAnotherRelease() {
         return says(Group.Condition.Kind.MODEL_FAILED, "the replay")
+                || says(Group.Condition.Kind.MODEL_FAILED, "no replica serves. Start release")
                 || says(Group.Condition.Kind.MODEL_DEGRADED, "no replica serves. Start release");
     }
 
     /** Returns true if the node has an earlier release, and offers the operator to promote it. */
     boolean asksForConfirmation() {
-        return says(Group.Condition.Kind.MODEL_FAILED, "confirm the rollback");
+        return says(Group.Condition.Kind.MODEL_FAILED, "Services.promote");
     }
 
     boolean says(Group.Condition.Kind kind, String text) {

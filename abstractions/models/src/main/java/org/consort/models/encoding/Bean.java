@@ -259,6 +259,15 @@ final class Bean {
         for (Property property : properties.values()) {
             set(bean, property, values[i++]);
         }
+        // A setter may have reset or counted up an earlier property.
+        i = 0;
+        for (Property property : properties.values()) {
+            Object value = values[i++];
+            if (!isContainer(property.getter().getReturnType())
+                    && !Objects.deepEquals(value, property.getter().invoke(bean))) {
+                set(bean, property, value);
+            }
+        }
     }
 
     @SuppressWarnings("unchecked") // The value was decoded with the getter's type.

@@ -6,7 +6,6 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -105,7 +104,7 @@ final class ContainerShapes {
             for (Object each : set) {
                 parts.add(out.encode(part, each));
             }
-            parts.sort(Arrays::compareUnsigned);
+            out.arrange(set, parts, Arrays::compareUnsigned);
             out.fields().putInt(parts.size());
             for (byte[] each : parts) {
                 out.raw(each);
@@ -145,7 +144,7 @@ final class ContainerShapes {
                         out.encode(key, each.getKey(), out.selected().require(KEY)),
                         out.encode(value, each.getValue(), out.selected().require(VALUE))));
             }
-            Collections.sort(pairs, (a, b) -> Arrays.compareUnsigned(a.key(), b.key()));
+            out.arrange(map.entrySet(), pairs, (a, b) -> Arrays.compareUnsigned(a.key(), b.key()));
             out.fields().putInt(pairs.size());
             for (Pair each : pairs) {
                 out.raw(each.key());

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import org.consort.models.encoding.ValueWriter.Purpose;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ValueEncoding;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * read correctly or not at all.
  *
  * <p>The encoding is canonical: sets and maps are sorted by their encoded bytes, so equal values have equal bytes at
- * every member.
+ * every member. Only {@link #writeInOrder} is not.
  */
 public final class PlainEncoding implements ValueEncoding {
 
@@ -96,15 +97,24 @@ public final class PlainEncoding implements ValueEncoding {
 
     @Override
     public void write(@Nullable Object value, Type type, OutputStream out) throws IOException {
-        write(value, type, out, Components.ALL);
+        ValueWriter.write(shape(type), value, out, Components.ALL, null, Purpose.STORAGE);
     }
 
     /**
-     * Writes a value, omitting the record components that are not selected. Supported only by an {@link #evolving}
-     * encoding.
+     * Writes a value whose sets and maps keep their order, if they define one.
+     *
+     * @return true if the bytes are those of {@link #write}; false if they may differ
+     */
+    public boolean writeInOrder(@Nullable Object value, Type type, OutputStream out) throws IOException {
+        return ValueWriter.write(shape(type), value, out, Components.ALL, null, Purpose.TRANSFER);
+    }
+
+    /**
+     * Writes the bytes by which replicas compare a value. They omit the record components that are not selected, which
+     * only an {@link #evolving} encoding supports.
      */
     public void write(@Nullable Object value, Type type, OutputStream out, Components selected) throws IOException {
-        ValueWriter.write(shape(type), value, out, selected, null);
+        ValueWriter.write(shape(type), value, out, selected, null, Purpose.HASH);
     }
 
     @Override

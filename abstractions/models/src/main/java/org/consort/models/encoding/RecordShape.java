@@ -85,7 +85,9 @@ final class RecordShape implements UnknownParts.Compound {
             return;
         }
 
-        struct.checkClassOf(value);
+        if (struct.isBean() || out.purpose() != ValueWriter.Purpose.HASH) {
+            struct.checkClassOf(value);
+        }
         out.enter();
         List<Shape> all = shapes();
         if (lookup.isEvolving()) {

@@ -88,11 +88,13 @@ final class Struct {
         return parts;
     }
 
-    /** Throws an {@code IllegalArgumentException} if a value is of a subclass of the bean that has more state. */
+    boolean isBean() {
+        return bean != null;
+    }
+
+    /** Throws an {@code IllegalArgumentException} if a value is of a subclass that has more state. */
     void checkClassOf(Object value) {
-        if (bean != null) {
-            Bean.requireNoMoreState(value, type);
-        }
+        Bean.requireNoMoreState(value, type);
     }
 
     @Nullable

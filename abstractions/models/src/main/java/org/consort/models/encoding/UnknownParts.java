@@ -122,7 +122,7 @@ public final class UnknownParts {
     private static byte[] encode(Shape shape, @Nullable Object value, @Nullable UnknownParts unknown)
             throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        ValueWriter.write(shape, value, bytes, Components.ALL, unknown);
+        ValueWriter.write(shape, value, bytes, Components.ALL, unknown, ValueWriter.Purpose.STORAGE);
         return bytes.toByteArray();
     }
 

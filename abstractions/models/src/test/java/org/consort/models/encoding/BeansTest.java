@@ -303,6 +303,37 @@ public class BeansTest {
         assertRefused("setSize returns a copy", () -> encoding.read(written, Immutable.class));
     }
 
+    public static class Place {
+        private String city;
+        private String country;
+
+        public String getCity() {
+            return city;
+        }
+
+        public void setCity(String city) {
+            this.city = city;
+        }
+
+        public String getCountry() {
+            return country;
+        }
+
+        public void setCountry(String country) {
+            this.country = country;
+            city = null;
+        }
+    }
+
+    @Test
+    void property_survives_a_setter_that_resets_it() throws IOException {
+        Place place = new Place();
+        place.setCountry("CH");
+        place.setCity("Bern");
+
+        assertEquals("Bern", ((Place) encoding.read(bytes(encoding, place, Place.class), Place.class)).getCity());
+    }
+
     @Test
     void instance_of_a_subclass_is_refused_only_if_it_has_more_state() throws IOException {
         assertRefused("'secret' would be lost", () -> bytes(encoding, new Hidden(), Order.class));

@@ -163,7 +163,7 @@ final class AttachedObject implements ObjectExecutor.Listener {
         comparedFields = differingFields;
         pendingOperations = service.state().operationCount();
         pendingBytes = service.state().operationBytes();
-        executor.begin(service.state(), acceptsMismatches, differingFields);
+        executor.begin(service.state().checkpoint(), service.state().operations(), acceptsMismatches, differingFields);
         service.machine().watch(registered);
     }
 
@@ -260,13 +260,11 @@ final class AttachedObject implements ObjectExecutor.Listener {
         attemptFailed(attempted.map(SpeculativeResult::calls).orElse(List.of()), cause);
     }
 
-    /** Fails the call in which this primary hangs, and the primary itself, if another replica can take over. */
+    /** Fails the call in which this primary hangs, and the primary itself. */
     void abandonAttempt(String why) {
-        boolean hasSuccessor = service.replicas().all().stream()
-                .anyMatch(replica -> !replica.member().equals(service.self())
-                        && service.releases().isCurrent(replica));
-        if (isAttempting && hasSuccessor) {
-            TimeoutException cause = new TimeoutException("the primary was replaced, and the call undone: " + why);
+        if (isAttempting) {
+            TimeoutException cause = new TimeoutException(
+                    "the primary has given up and undone the call, and needs a restart if the call never ends: " + why);
             failCalls(executor.attemptedCall().stream().toList(), cause);
             failed("execute a call", cause);
         }

@@ -1,13 +1,16 @@
 package org.consort.services.machine;
 
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import org.consort.service.ServiceInfo.Role;
+import org.consort.services.release.ReleaseFingerprint;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -57,16 +60,21 @@ final class Deployments {
         this.level = level;
     }
 
-    /** @param isInUse whether the replica's release serves, has served last, or is about to serve */
-    Arrival loaded(Replica replica, boolean isInUse) {
+    /** @param inUse the releases that serve, have served last, or are about to serve */
+    Arrival loaded(Replica replica, List<String> inUse) {
         String node = replica.member().name();
         String release = replica.release();
+        // A restart reads the configuration again, and so may give earlier code the parameters of a later release.
+        boolean hasEarlierCode = !hasCodeOf(release, inUse) && hasCodeOf(release, settled);
         Loaded before = byNode.remove(node);
-        if (before != null && before.release().equals(release)) {
-            byNode.put(node, before);
+        if (before != null
+                && (before.release().equals(release)
+                        || hasEarlierCode && hasCodeOf(release, List.of(before.release())))) {
+            byNode.put(node, new Loaded(release, before.status()));
             return Arrival.RESTART;
         }
-        boolean isUnconfirmed = before == null && !isInUse && settled.contains(release);
+        boolean isUnconfirmed =
+                before == null && (hasEarlierCode || settled.contains(release) && !inUse.contains(release));
         boolean isAmbiguous = before == null && byNode.containsValue(new Loaded(release, Status.SETTLED));
         byNode.put(node, new Loaded(release, isUnconfirmed ? Status.UNCONFIRMED : Status.PENDING));
         forgetOldest();
@@ -74,6 +82,10 @@ final class Deployments {
             return Arrival.RESTART;
         }
         return isAmbiguous ? Arrival.AMBIGUOUS : Arrival.DEPLOYMENT;
+    }
+
+    private static boolean hasCodeOf(String release, Collection<String> others) {
+        return others.stream().anyMatch(other -> ReleaseFingerprint.haveSameCode(release, other));
     }
 
     private void forgetOldest() {

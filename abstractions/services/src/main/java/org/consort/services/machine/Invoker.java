@@ -1,6 +1,7 @@
 package org.consort.services.machine;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
@@ -17,6 +18,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.consort.Registration;
 import org.consort.models.encoding.Components;
@@ -129,9 +131,19 @@ final class Invoker {
                 .drainTo(bytes);
         List<Type> types = invocation.method().parameterTypes();
         for (int i = 0; i < types.size(); i++) {
-            encoding.write(invocation.arguments().get(i), types.get(i), bytes);
+            writeInOrder(encoding, invocation.arguments().get(i), types.get(i), bytes);
         }
         return bytes.toByteArray();
+    }
+
+    /** Writes an argument or a result. Returns false if an equal value may have other bytes. */
+    private static boolean writeInOrder(ValueEncoding encoding, @Nullable Object value, Type type, OutputStream out)
+            throws IOException {
+        if (encoding instanceof PlainEncoding plain) {
+            return plain.writeInOrder(value, type, out);
+        }
+        encoding.write(value, type, out);
+        return true;
     }
 
     /** Encodes a request with JSON arguments. An empty method name requests the description of the service. */
@@ -183,7 +195,8 @@ final class Invoker {
      */
     CompletableFuture<ByteBuffer> invokeConcurrently(ByteBuffer request) {
         return decode(request, Selector.ALL, this::start, CompletableFuture::completedFuture)
-                .handle((result, failure) -> failure == null ? result.bytes() : ResultCodec.thrown(cause(failure)));
+                .handle((result, failure) ->
+                        failure == null ? result.bytes() : ResultCodec.thrown(cause(failure), encoding));
     }
 
     private CompletableFuture<Result> start(Decoded call) {
@@ -284,8 +297,11 @@ final class Invoker {
             }
         }
         return new Decoded(method, arguments, time, chain, value -> {
-            ByteBuffer bytes = ResultCodec.value(method, out -> encoding.write(value, method.resultType(), out));
-            return selected.isEmpty() ? result(bytes) : new Result(bytes, hash(method, value, selected));
+            AtomicBoolean isCanonical = new AtomicBoolean();
+            ByteBuffer bytes = ResultCodec.value(
+                    method, out -> isCanonical.set(writeInOrder(encoding, value, method.resultType(), out)));
+            boolean isComparable = !isActive || selected.isEmpty() && isCanonical.get();
+            return isComparable ? result(bytes) : new Result(bytes, hash(method, value, selected));
         });
     }
 
@@ -307,12 +323,13 @@ final class Invoker {
     /** Returns the hash that the result would have if its type had only the selected components. */
     private long hash(ServiceMethod method, @Nullable Object value, Optional<List<Components>> selected) {
         return ResultCodec.hash(ResultCodec.value(method, out -> {
-            if (selected.isPresent() && encoding instanceof PlainEncoding plain) {
+            if (encoding instanceof PlainEncoding plain) {
+                int result = method.parameterTypes().size();
                 plain.write(
                         value,
                         method.resultType(),
                         out,
-                        selected.get().get(method.parameterTypes().size()));
+                        selected.map(all -> all.get(result)).orElse(Components.ALL));
             } else {
                 encoding.write(value, method.resultType(), out);
             }
@@ -360,7 +377,7 @@ final class Invoker {
             if (mayChangeState && e.getCause() instanceof Error error) {
                 throw error;
             }
-            return result(ResultCodec.thrown(cause(e)));
+            return result(ResultCodec.thrown(cause(e), encoding));
         } catch (TimeoutException e) {
             return result(ResultCodec.thrown(new TimeoutException("the future that " + method.signature()
                     + " returned did not complete within " + MAX_MINUTES + " minutes")));

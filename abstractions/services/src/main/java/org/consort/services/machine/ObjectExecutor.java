@@ -87,10 +87,6 @@ final class ObjectExecutor {
     private byte[] lastWhole = new byte[0];
     private volatile Optional<byte[]> runningRead = Optional.empty();
     private volatile Optional<ServiceCall> attemptedCall = Optional.empty();
-
-    /** The object's own release has written each checkpoint after this index. */
-    private volatile long takeoverIndex = Long.MAX_VALUE;
-
     private volatile boolean hasFailed;
     private volatile boolean over;
     private volatile boolean isRunning;
@@ -117,10 +113,11 @@ final class ObjectExecutor {
      * @param differingFields the fields whose initial values differ from another replica's. Each has to be a part of
      *     the state, and so be changed by the load
      */
-    void begin(ServiceState state, boolean acceptsMismatches, List<String> differingFields) {
-        Checkpoint checkpoint = state.checkpoint();
-        List<ServiceOperation> operations = state.operations();
-        takeoverIndex = state.forkIndex() > 0 ? state.forkIndex() : Long.MAX_VALUE;
+    void begin(
+            Checkpoint checkpoint,
+            List<ServiceOperation> operations,
+            boolean acceptsMismatches,
+            List<String> differingFields) {
         post("load the state", () -> {
             if (registered.diverged().getAndSet(false) || !executed.isAt(checkpoint, operations)) {
                 load(checkpoint);
@@ -157,9 +154,6 @@ final class ObjectExecutor {
         executed.clear();
         if (registered.isStateful()) {
             registered.object().load(checkpoint.open());
-            if (checkpoint.through() > takeoverIndex) {
-                registered.object().checkReplaced(checkpoint.sizeBytes());
-            }
         }
         executed.startAt(checkpoint);
         lastWhole = new byte[0];

@@ -106,12 +106,15 @@ final class Releases {
     /** Whether no replica may serve: there is none, or each has a release that can't take over by itself. */
     boolean isBlocked() {
         return replicas.all().stream()
-                .filter(replica -> isLevelZero() || !replica.is(Role.STANDBY) || isCandidate(replica.release()))
+                .filter(replica -> isLevelZero()
+                        || !replica.is(Role.STANDBY)
+                        || candidates().contains(replica.release()))
                 .noneMatch(this::mayServe);
     }
 
-    private boolean isCandidate(String release) {
-        return release.equals(next) || release.equals(current) || release.equals(original);
+    /** Returns the releases that may serve without another request, in the order of preference. */
+    private List<String> candidates() {
+        return List.of(next, current, original);
     }
 
     /** Whether a deployed release stands by while only one replica serves. */
@@ -169,7 +172,7 @@ final class Releases {
             next = replica.release();
             return;
         }
-        Arrival arrival = deployments.loaded(replica, isCandidate(replica.release()));
+        Arrival arrival = deployments.loaded(replica, candidates());
         if (arrival != Arrival.RESTART && lead(replica.release()) >= (arrival == Arrival.AMBIGUOUS ? 1 : 0)) {
             next = replica.release();
         }
@@ -179,7 +182,7 @@ final class Releases {
     void served(Replica replica) {
         if (!isLevelZero()
                 && !replica.release().equals(NONE)
-                && deployments.loaded(replica, true) != Arrival.RESTART
+                && deployments.loaded(replica, candidates()) != Arrival.RESTART
                 && lead(next) < 0) {
             next = current;
         }
@@ -307,7 +310,7 @@ final class Releases {
                     .findFirst()
                     .orElse(current);
         }
-        return Stream.of(next, current, original)
+        return candidates().stream()
                 .filter(release -> replicas.all().stream()
                         .anyMatch(replica -> replica.release().equals(release)
                                 && (isCurrent(replica) || replica.is(Role.STANDBY))

@@ -2,7 +2,6 @@ package org.consort.services.machine;
 
 import java.io.IOException;
 import java.io.OutputStream;
-import java.lang.reflect.Constructor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,11 +10,13 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.models.encoding.JsonTree;
 import org.consort.service.ServiceInvocationException;
+import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
 import org.consort.spi.replication.ServiceCall;
 import org.consort.spi.replication.ValueEncoding;
+import org.consort.spi.service.Invocation;
 import org.consort.spi.service.ServiceMethod;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +59,17 @@ final class ResultCodec {
      * because the caller may have only one of them, and not the class itself.
      */
     static ByteBuffer thrown(Throwable failure) {
+        return withoutFields(failure).buffer();
+    }
+
+    /** Encodes an exception that a method has thrown, with its fields. */
+    static ByteBuffer thrown(Throwable failure, ValueEncoding encoding) {
+        ByteWriter out = withoutFields(failure);
+        ExceptionCodec.writeFields(failure, encoding, out);
+        return out.buffer();
+    }
+
+    private static ByteWriter withoutFields(Throwable failure) {
         List<String> names = new ArrayList<>();
         for (Class<?> type = failure.getClass();
                 type != null && type != Object.class && names.size() < NAMES;
@@ -68,8 +80,7 @@ final class ResultCodec {
         return new ByteWriter()
                 .putByte(THROWN)
                 .putList(names, ByteWriter::putText)
-                .putText(cut(message))
-                .buffer();
+                .putText(cut(message));
     }
 
     /**
@@ -174,10 +185,10 @@ final class ResultCodec {
     /**
      * Decodes a result for the caller.
      *
-     * @throws Throwable the exception that the service threw, if the method declares it, or else
-     *     {@link ServiceInvocationException}
+     * @throws Throwable the exception that the service threw, as {@link ExceptionCodec} reads it
      */
-    static @Nullable Object read(ByteBuffer result, ServiceMethod method, ValueEncoding encoding) throws Throwable {
+    static @Nullable Object read(ByteBuffer result, Invocation call, ValueEncoding encoding) throws Throwable {
+        ServiceMethod method = call.method();
         ByteReader in = ByteReader.of(result);
         switch (in.getByte()) {
             case VALUE -> {
@@ -189,25 +200,10 @@ final class ResultCodec {
                 }
             }
             case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.getText());
-            case THROWN -> throw declared(method, in.getList(NAMES, ByteReader::getText), in.getText());
+            case THROWN ->
+                throw new ExceptionCodec(method, encoding, call.service().startsWith(ServiceSpec.ENDPOINT_PREFIX))
+                        .read(in.getList(NAMES, ByteReader::getText), in.getText(), in);
             default -> throw new OutcomeUnknownException("it was executed, but its result can't be decoded here");
         }
-    }
-
-    private static Throwable declared(ServiceMethod method, List<String> names, String message) {
-        for (String name : names) {
-            for (Class<?> type : method.exceptionTypes()) {
-                if (type.getName().equals(name)) {
-                    try {
-                        Constructor<?> constructor = type.getDeclaredConstructor(String.class);
-                        constructor.trySetAccessible();
-                        return (Throwable) constructor.newInstance(message);
-                    } catch (ReflectiveOperationException e) {
-                        return new ServiceInvocationException(names.get(0), message);
-                    }
-                }
-            }
-        }
-        return new ServiceInvocationException(names.isEmpty() ? "unknown" : names.get(0), message);
     }
 }

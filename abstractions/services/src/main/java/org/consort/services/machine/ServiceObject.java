@@ -10,7 +10,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.consort.internal.ObjectNotes;
 import org.consort.service.Replicated;
 import org.consort.service.ServiceSpec;
-import org.consort.services.release.FieldHashes;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,15 +29,8 @@ final class ServiceObject {
     /** The object that the supplier made for the last load, if any. */
     private final AtomicReference<@Nullable Object> supplied;
 
-    /** Whether {@link #checkReplaced} applies. A named release may have changed its format. */
-    private final boolean isPrefilled;
-
     ServiceObject(ServiceSpec<?> spec, ObjectProgress progress) {
         this.spec = spec;
-        this.isPrefilled = !spec.stateless()
-                && spec.release().isEmpty()
-                && (Boolean) ObjectNotes.of(spec.object())
-                        .computeIfAbsent("prefilled", key -> FieldHashes.hasEntries(spec.object()));
         this.supplied = progress.field("supplied", new AtomicReference<@Nullable Object>());
     }
 
@@ -59,26 +51,6 @@ final class ServiceObject {
             ObjectNotes.of(spec.object()).computeIfAbsent(INITIAL_STATE, key -> saveInitialState());
         }
         ((Replicated) get()).load(state);
-    }
-
-    /**
-     * Checks that the last load has removed the entries that the object's constructor had added.
-     *
-     * @param loadedBytes the size of the loaded state, which the same release must have written
-     */
-    void checkReplaced(long loadedBytes) throws IOException {
-        if (isPrefilled) {
-            checkSize((Replicated) get(), loadedBytes, "Clear in load what the constructor has added");
-        }
-    }
-
-    private static void checkSize(Replicated object, long loadedBytes, String advice) throws IOException {
-        CheckpointOutput after = new CheckpointOutput(Long.MAX_VALUE, false);
-        object.save(after);
-        if (after.sizeBytes() > loadedBytes) {
-            throw new IOException("its load method keeps a part of the earlier state: after it has loaded "
-                    + loadedBytes + " bytes, it saves " + after.sizeBytes() + ". " + advice);
-        }
     }
 
     private Optional<Object> fresh() throws IOException {
@@ -115,7 +87,13 @@ final class ServiceObject {
         if (notes.get(INITIAL_STATE) instanceof Optional<?> note && note.orElse(null) instanceof byte[] initial) {
             Replicated object = (Replicated) spec.object();
             object.load(new ByteArrayInputStream(initial));
-            checkSize(object, initial.length, "Clear the object in load, or register it with Services.replicateWith");
+            CheckpointOutput after = new CheckpointOutput(Long.MAX_VALUE, false);
+            object.save(after);
+            if (after.sizeBytes() > initial.length) {
+                throw new IOException("its load method keeps a part of the earlier state: after it has loaded "
+                        + initial.length + " bytes, it saves " + after.sizeBytes()
+                        + ". Clear the object in load, or register it with Services.replicateWith");
+            }
         }
     }
 }

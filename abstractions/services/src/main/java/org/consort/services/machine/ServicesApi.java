@@ -186,7 +186,7 @@ final class ServicesApi implements Services, ServiceInvoker {
             try {
                 return failure != null
                         ? result.completeExceptionally(failure)
-                        : result.complete(ResultCodec.read(bytes, invocation.method(), encoding.orElseThrow()));
+                        : result.complete(ResultCodec.read(bytes, invocation, encoding.orElseThrow()));
             } catch (Throwable e) {
                 return result.completeExceptionally(e);
             }
@@ -209,7 +209,7 @@ final class ServicesApi implements Services, ServiceInvoker {
             Thread.currentThread().interrupt();
             throw unknown("interrupted while waiting for " + invocation, e);
         }
-        return ResultCodec.read(result, invocation.method(), encoding.orElseThrow());
+        return ResultCodec.read(result, invocation, encoding.orElseThrow());
     }
 
     @Override

@@ -23,7 +23,7 @@ record StandbyStatus(State state, String message) {
         WAITING,
         /** The node is ready, but the rollout is not going as expected. */
         UNEXPECTED,
-        /** The node is not ready, so that a rollback waits for the operator while the other release still serves. */
+        /** The node is not ready, so that a rollback waits for the operator. */
         UNCONFIRMED,
         /** The replica's release is taking over the service from another release. */
         TAKING_OVER,
@@ -47,9 +47,10 @@ record StandbyStatus(State state, String message) {
             ReplicatedService service, Replica replica, int ticks, int interruptedTicks, boolean wasWaiting) {
         Releases releases = service.releases();
         String own = "release '" + replica.release() + "'";
+        boolean isUnconfirmed = !wasWaiting && releases.needsConfirmation(replica);
         if (releases.isBlocked() && !service.hasUnsavedResults()) {
             return new StandbyStatus(
-                    State.UNEXPECTED,
+                    isUnconfirmed ? State.UNCONFIRMED : State.UNEXPECTED,
                     "no replica serves. Start release '" + releases.current() + "' on any node. To continue with " + own
                             + " instead, " + howToPromote(service));
         } else if (releases.isBlocked()) {
@@ -69,11 +70,11 @@ record StandbyStatus(State state, String message) {
                             own + " can't take over, because the checkpoint of release '" + releases.current()
                                     + "' has failed: " + failure
                                     + ". If both releases apply the same rules, give them the same name");
-        } else if (!wasWaiting && releases.needsConfirmation(replica)) {
+        } else if (isUnconfirmed) {
             return new StandbyStatus(
                     State.UNCONFIRMED,
-                    own + " was replaced by release '" + releases.current() + "', and a node with a new name may only"
-                            + " stand in for a lost one. Finish the rollout, or confirm the rollback: "
+                    own + " was here before release '" + releases.current() + "' took over, so this"
+                            + " new node may only stand in for a lost one. Finish the rollout, or confirm the rollback: "
                             + howToPromote(service));
         } else if (interruptedTicks >= INTERRUPTION_TICKS) {
             return new StandbyStatus(

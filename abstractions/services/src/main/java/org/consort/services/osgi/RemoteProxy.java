@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.ConsortException;
 import org.consort.service.ServiceInvocationException;
-import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.consort.spi.service.Futures;
 import org.consort.spi.service.Invocation;
@@ -77,9 +76,6 @@ final class RemoteProxy implements InvocationHandler {
     private Throwable reported(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        if (cause instanceof ServiceInvocationException thrown && name.startsWith(ServiceSpec.ENDPOINT_PREFIX)) {
-            return original(thrown).orElseGet(() -> remote(thrown));
-        }
         boolean isTimeout = cause instanceof TimeoutException && timeout.isPresent();
         return isTimeout || cause instanceof ConsortException || cause instanceof ServiceInvocationException
                 ? remote(cause)
@@ -89,22 +85,5 @@ final class RemoteProxy implements InvocationHandler {
     private static ServiceException remote(Throwable cause) {
         return new ServiceException(
                 Objects.requireNonNullElse(cause.getMessage(), cause.toString()), ServiceException.REMOTE, cause);
-    }
-
-    /**
-     * Recreates the unchecked exception that an endpoint threw, because callers written for another provider expect the
-     * original exception. Only a subclass of {@code RuntimeException} is ever initialized or instantiated.
-     */
-    private Optional<RuntimeException> original(ServiceInvocationException thrown) {
-        try {
-            String message =
-                    String.valueOf(thrown.getMessage()).substring(thrown.type().length() + ": ".length());
-            return Optional.of(Class.forName(thrown.type(), false, type.getClassLoader())
-                    .asSubclass(RuntimeException.class)
-                    .getConstructor(String.class)
-                    .newInstance(message));
-        } catch (ReflectiveOperationException | ClassCastException | LinkageError e) {
-            return Optional.empty();
-        }
     }
 }

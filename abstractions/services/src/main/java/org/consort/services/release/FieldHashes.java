@@ -98,38 +98,13 @@ public final class FieldHashes {
         return hashes;
     }
 
-    /** Returns true if the object, or one of the application's objects within it, has a collection with elements. */
-    public static boolean hasEntries(Object object) {
-        FieldHashes hasher = new FieldHashes(object);
-        for (Deque<Object> owners = new ArrayDeque<>(List.of(object)); !owners.isEmpty(); ) {
-            Object owner = owners.remove();
-            for (Field field : hasher.fields(owner.getClass())) {
-                if (valueOf(field, owner).filter(FieldHashes::isFilled).isPresent()) {
-                    return true;
-                }
-                hasher.nested(field, owner).ifPresent(owners::add);
-            }
-        }
-        return false;
-    }
-
-    private static boolean isFilled(Object value) {
-        return (isOfJdk(value) || isLocalCollection(value))
-                && (value instanceof Collection<?> collection && !collection.isEmpty()
-                        || value instanceof Map<?, ?> map && !map.isEmpty());
-    }
-
     /** Returns the value of a field if it is one of the application's objects, and has not been seen yet. */
     private Optional<Object> nested(Field field, Object owner) {
-        return valueOf(field, owner)
-                .filter(value -> isOwn(value) && !(value instanceof Enum))
-                .filter(value -> known.putIfAbsent(value, OPAQUE) == null);
-    }
-
-    private static Optional<Object> valueOf(Field field, Object owner) {
         try {
             field.setAccessible(true);
-            return Optional.ofNullable(field.get(owner));
+            return Optional.ofNullable(field.get(owner))
+                    .filter(value -> isOwn(value) && !(value instanceof Enum))
+                    .filter(value -> known.putIfAbsent(value, OPAQUE) == null);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
             return Optional.empty();
         }

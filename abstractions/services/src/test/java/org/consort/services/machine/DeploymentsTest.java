@@ -137,10 +137,25 @@ class DeploymentsTest extends InventoryFixture {
         assertServing("new");
         cluster.leave(0);
         assertServing(NONE);
+        assertCondition(1, Kind.MODEL_FAILED, "no replica serves");
         addPod("new");
 
         assertServing("new");
         assertReserved(10);
+    }
+
+    @Test
+    void old_code_does_not_come_back_by_restarting_with_the_parameters_of_the_new_release() {
+        run(0, "0000000a-00000010");
+        run(1, "0000000b-00000005");
+
+        restart(0, "0000000a-00000005");
+        assertServing("0000000b-00000005");
+        addPod("0000000a-00000007");
+        assertServing("0000000b-00000005");
+
+        restart(0, "0000000b-00000007");
+        assertServing("0000000b-00000007");
     }
 
     @Test

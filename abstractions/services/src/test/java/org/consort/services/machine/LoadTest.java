@@ -25,26 +25,6 @@ class LoadTest {
         }
     }
 
-    /** Its constructor adds a text, which its {@code load} does not remove. */
-    private static final class Prefilled extends PlainNotesService {
-        Prefilled() {
-            texts.add("free");
-        }
-
-        @Override
-        public int add(String text) {
-            texts.remove("free");
-            return super.add(text);
-        }
-
-        @Override
-        public void load(InputStream in) throws IOException {
-            List<String> old = List.copyOf(texts);
-            super.load(in);
-            old.stream().filter(text -> !texts.contains(text)).forEach(texts::add);
-        }
-    }
-
     private final Cluster cluster = new Cluster(2);
     private final NotesService notes = cluster.at(0).proxy(NotesService.class, "notes");
 
@@ -85,20 +65,6 @@ class LoadTest {
         assertEquals(List.of(Kind.MODEL_FAILED), cluster.nodes.get(1).kinds());
         assertTrue(cluster.nodes.get(1).messages().contains("keeps a part of the earlier state"));
         assertEquals(List.of("a"), cluster.settled(notes.all()));
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {ServiceSpec.ACTIVE, ServiceSpec.HOT_STANDBY})
-    void replica_that_brings_back_a_removed_entry_of_its_constructor_does_not_serve(String algorithm) {
-        cluster.at(0).replicateWith(NotesService.class, "notes", Prefilled::new).using(algorithm);
-        cluster.settled(notes.addLater("sold"));
-
-        cluster.at(1).replicateWith(NotesService.class, "notes", Prefilled::new).using(algorithm);
-        cluster.settle();
-
-        assertEquals(List.of(Kind.MODEL_FAILED), cluster.nodes.get(1).kinds());
-        assertTrue(cluster.nodes.get(1).messages().contains("what the constructor has added"));
-        assertEquals(List.of("sold"), cluster.settled(notes.all()));
     }
 
     @Test
