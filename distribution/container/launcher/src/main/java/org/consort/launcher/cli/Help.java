@@ -86,7 +86,7 @@ final class Help {
         It prints their IDs. If you kill one, a replacement continues its work.
 
         prepare
-        Create a class archive for this Java version, so that containers start faster
+        Create class archives for this Java version, so that containers and commands start faster
 
         completion bash|zsh
         Print a script that completes commands and options

@@ -8,7 +8,6 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
@@ -243,46 +242,8 @@ record Lifecycle(Path base, Path home) {
         return socket;
     }
 
-    /**
-     * Creates the class archive, which shortens a start by about a third. Two containers form a group, and the first is
-     * killed. The archive is taken from the second container, so it includes the classes that are needed when a member
-     * dies.
-     */
-    static void archiveClasses(Path base) throws IOException {
-        Path archive = ContainerProcess.classArchive(base);
-        if (Files.isReadable(archive) || !Files.isWritable(base.resolve("lib"))) {
-            return;
-        }
-        System.out.println("archiving classes, so that containers start faster");
-        Path draft = Path.of(archive + "." + ProcessHandle.current().pid());
-        Path folder = Files.createTempDirectory("consort-prepare-");
-        Lifecycle bootstrapNode = new Lifecycle(base, folder.resolve("first"));
-        Lifecycle joiner = new Lifecycle(base, folder.resolve("joiner"));
-        try {
-            Process first = bootstrapNode.startTemporary(List.of(), List.of());
-            Process second = joiner.startTemporary(
-                    bootstrapNode.findInLog(0, ".*listening port=(\\d+).*", "seeds = 127.0.0.1:$1"),
-                    List.of("-XX:ArchiveClassesAtExit=" + draft));
-            first.destroyForcibly();
-            ContainerProcess.await(
-                    Duration.ofSeconds(5),
-                    () -> !joiner.findInLog(0, ".*members=\\[joiner[^,]*] previous=.*", "")
-                            .isEmpty());
-            second.destroy();
-            second.onExit().join();
-            Files.move(draft, archive, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException | CommandException e) {
-            System.err.println("consort: continuing without a class archive: " + e);
-        } finally {
-            ProcessHandle.current().children().forEach(child -> {
-                child.destroyForcibly();
-                child.onExit().join();
-            });
-            HomeFolders.delete(folder);
-        }
-    }
-
-    private Process startTemporary(List<String> groupSettings, List<String> jvmOptions) throws IOException {
+    /** Starts a container on loopback, whose home is deleted afterwards. */
+    Process startTemporary(List<String> groupSettings, List<String> jvmOptions) throws IOException {
         Path etc = Files.createDirectories(home.resolve("etc"));
         Files.copy(base.resolve("etc/container.properties"), etc.resolve("container.properties"));
         Files.writeString(etc.resolve("org.consort.node.cfg"), "name = " + home.getFileName());
@@ -306,7 +267,7 @@ record Lifecycle(Path base, Path home) {
      * Returns the distinct lines of the log file after a byte offset that match the pattern, each rewritten with the
      * replacement.
      */
-    private List<String> findInLog(long offset, String pattern, String replacement) {
+    List<String> findInLog(long offset, String pattern, String replacement) {
         try (FileInputStream in = new FileInputStream(log())) {
             in.getChannel().position(offset);
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)

@@ -141,7 +141,7 @@ public final class Main {
             case "run" -> System.out.println(container.run());
             case "stop" -> container.stop(line);
             case "example" -> ExampleRun.run(operands);
-            case "prepare" -> Lifecycle.archiveClasses(BASE);
+            case "prepare" -> ClassArchives.create(BASE);
             case "completion" -> help.completion(operands).forEach(System.out::println);
             case "version" ->
                 System.out.println("consort " + Main.class.getPackage().getImplementationVersion());
@@ -222,7 +222,7 @@ public final class Main {
             new TrustedPaths(BASE)
                     .checkHomes(Path.of(line.value("--folder").orElseThrow()).toAbsolutePath());
         }
-        Lifecycle.archiveClasses(BASE);
+        ClassArchives.create(BASE);
         int columns =
                 line.has("--plain") ? 0 : Terminal.find().map(Terminal::columns).orElse(0);
         return (int) Class.forName("org.consort.demo.driver.Main")
