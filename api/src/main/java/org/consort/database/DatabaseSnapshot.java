@@ -34,7 +34,8 @@ public interface DatabaseSnapshot extends AutoCloseable {
     List<Row> scan(String table, KeyRange range, int limit);
 
     /**
-     * Counts the rows of a range. This takes time in proportion to the size of the range.
+     * Counts the rows of a range. The time is logarithmic in the size of the table, but grows with the number of rows
+     * in the range that were written after the snapshot's revision.
      *
      * @throws RejectedException if there is no such table
      * @throws IllegalStateException if the snapshot is closed

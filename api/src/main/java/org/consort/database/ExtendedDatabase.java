@@ -47,6 +47,12 @@ public interface ExtendedDatabase extends Database {
     CompletableFuture<CommitResult> submitTextual(Transaction transaction);
 
     /**
+     * Counts the rows of a range in this member's replica, which may be stale, as with {@link #get}. A table that does
+     * not exist has no rows.
+     */
+    long count(String table, KeyRange range);
+
+    /**
      * Returns a future that completes when local reads see everything that was acknowledged at any member before this
      * call. Unlike a {@linkplain #read read}, it does not wait behind the group's callbacks.
      *

@@ -7,7 +7,6 @@ import org.consort.database.Comparison.Operator;
 import org.consort.database.Transaction;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Evaluates the conditions of a transaction's branch against the stored rows, that is, against the state before the
@@ -38,15 +37,15 @@ final class Comparisons {
         long number = in.getLong();
         byte[] value = in.getBytes(Limits.VALUE_BYTES);
         boolean isEmpty = true;
-        for (RowVersions versions : table.rows(from, to).values()) {
-            @Nullable RowVersion row = budget.rowAt(versions, Long.MAX_VALUE);
-            if (row != null) {
-                isEmpty = false;
-                if (!accepts(operator, compare(row, field, number, value))) {
-                    return false;
-                }
+        for (RowVersion row : table.rows().rowsAt(RowTree.NOW, from, to)) {
+            budget.visit(1);
+            isEmpty = false;
+            if (!accepts(operator, compare(row, field, number, value))) {
+                budget.passHistory(table.rows().versions(from, Optional.of(row.versions.key)), RowTree.NOW);
+                return false;
             }
         }
+        budget.passHistory(table.rows().versions(from, to), RowTree.NOW);
         return !isEmpty || field != Field.VALUE && accepts(operator, Long.compare(0, number));
     }
 

@@ -24,6 +24,7 @@ import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.ExtendedDatabase;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.LeaseInfo;
 import org.consort.database.LockHandle;
 import org.consort.database.LockInfo;
@@ -327,6 +328,11 @@ final class DatabaseApi implements ExtendedDatabase {
     @Override
     public Optional<Row> get(String table, Key key) {
         return SnapshotReads.get(rows(), table, key);
+    }
+
+    @Override
+    public long count(String table, KeyRange range) {
+        return SnapshotReads.count(rows(), table, range);
     }
 
     @Override

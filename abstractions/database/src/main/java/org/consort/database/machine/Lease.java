@@ -21,7 +21,7 @@ final class Lease {
     final long millis;
 
     /** The rows whose current version has this lease. */
-    final TreeSet<RowVersions> rows = new TreeSet<>(Comparator.comparing(row -> row.key, SortedRows.KEY_ORDER));
+    final TreeSet<RowVersions> rows = new TreeSet<>(Comparator.comparing(row -> row.key, Keyed.KEY_ORDER));
 
     /** The tick at which the lease expires. */
     long deadline;

@@ -1,15 +1,20 @@
 package org.consort.database.machine;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
 import org.consort.database.DatabaseError;
 import org.consort.database.Transaction;
 import org.consort.models.DeclinedException;
 import org.consort.spi.MalformedException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the work of one transaction, because the whole group waits while it runs. All members must arrive at the same
  * count. Versions that have been dropped from the history are therefore not counted, because members keep them for
  * different lengths of time.
+ *
+ * <p>A range is charged for all its rows and its history, although a scan usually visits only a few of them. The charge
+ * decides whether the transaction is rejected, so it must not depend on the shape of a member's {@link RowTree}.
  */
 final class RowBudget {
 
@@ -25,9 +30,13 @@ final class RowBudget {
     private static final int CHEAP_BYTES = 16 << 10;
 
     private final long floor;
+    private final long historyVersions;
     private final long maxRows;
     private final long maxSkipped;
     private final long maxBytes;
+    /** The charges for the history of ranges that have not been added to {@link #skipped} yet. */
+    private final List<LongSupplier> uncounted = new ArrayList<>();
+
     private long skipped;
     private int steps;
     private long rows;
@@ -35,6 +44,7 @@ final class RowBudget {
 
     private RowBudget(RowStore store, long maxRows, long maxSkipped, long maxBytes) {
         this.floor = store.history().floor();
+        this.historyVersions = store.history().versionCount();
         this.maxRows = maxRows;
         this.maxSkipped = maxSkipped;
         this.maxBytes = maxBytes;
@@ -65,34 +75,50 @@ final class RowBudget {
         }
     }
 
-    /**
-     * Returns the row at a revision, or null if there is none. Charges the row to the budget, as well as any newer
-     * versions and deletion markers that had to be skipped.
-     */
-    @Nullable
-    RowVersion rowAt(RowVersions versions, long revision) {
-        RowVersion version = versions.head;
-        while (version != null && version.revision > revision) {
-            skip(version);
-            version = version.previous;
-        }
-        if (version != null && version.isRow()) {
-            visit();
-            return version;
-        }
-        skip(version);
-        return null;
+    /** Charges the newer versions and deletion markers that a reader of a range at a revision has to skip. */
+    void passHistory(Iterable<RowVersions> range, long revision) {
+        passHistory(range, revision, List.of());
     }
 
-    private void skip(@Nullable RowVersion version) {
-        if (version != null && version.revision > floor) {
-            pass();
+    /**
+     * Like {@link #passHistory(Iterable, long)}, but leaves out some rows of the range.
+     *
+     * @param exempt the rows that the transaction reads from its own writes
+     */
+    void passHistory(Iterable<RowVersions> range, long revision, List<RowVersions> exempt) {
+        uncounted.add(() -> skippedIn(range, revision) - skippedIn(exempt, revision));
+        checkSkipped();
+    }
+
+    private long skippedIn(Iterable<RowVersions> range, long revision) {
+        long count = 0;
+        for (RowVersions versions : range) {
+            RowVersion version = versions.head;
+            while (version != null && version.revision > revision) {
+                count++;
+                version = version.previous;
+            }
+            if (version != null && !version.isRow() && version.revision > floor) {
+                count++;
+            }
         }
+        return count;
     }
 
     /** Counts an item of the history that the transaction has to look at. */
     void pass() {
-        if (++skipped > maxSkipped) {
+        skipped++;
+        checkSkipped();
+    }
+
+    private void checkSkipped() {
+        // Counting the history of a range visits all its rows. No range has more versions than the whole history, so
+        // the count can wait until that bound reaches the limit.
+        if (skipped + uncounted.size() * historyVersions > maxSkipped) {
+            uncounted.forEach(charge -> skipped += charge.getAsLong());
+            uncounted.clear();
+        }
+        if (skipped > maxSkipped) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
                     "the ranges of the transaction pass more than " + maxSkipped
@@ -100,12 +126,10 @@ final class RowBudget {
         }
     }
 
-    /**
-     * Counts one row that the transaction visits in a key range, and rejects the transaction if it exceeds the row
-     * limit.
-     */
-    void visit() {
-        if (++rows > maxRows) {
+    /** Counts rows of a key range, and rejects the transaction if it exceeds the row limit. */
+    void visit(long more) {
+        rows += more;
+        if (rows > maxRows) {
             throw new DeclinedException(
                     DatabaseError.LIMIT,
                     "the ranges of the transaction have more than " + maxRows

@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A hash-based cache of the most recently looked-up rows. It finds a frequently written row with a few memory accesses,
- * whereas the table's skip list needs that many for each of its levels. Accessed only on the group's thread.
+ * whereas the table's tree needs that many for each of its levels. Accessed only on the group's thread.
  */
 final class RowCache {
 

@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.consort.MemberId;
@@ -171,7 +172,7 @@ final class RowStore {
      * @param known the row's versions, if there are any
      */
     void put(Table table, @Nullable RowVersions known, byte[] key, Draft draft) {
-        append(RowVersion.put(known == null ? table.make(key) : known, draft));
+        append(RowVersion.put(known == null ? new RowVersions(table, key) : known, draft));
     }
 
     /** Deletes an existing row by appending a tombstone at the given revision. */
@@ -261,7 +262,7 @@ final class RowStore {
         adoptDropped(table, at);
         directory.remove(table);
         RowVersions marker = table.versions(DROP_KEY);
-        append(RowVersion.tombstone(marker == null ? table.make(DROP_KEY) : marker, kind, at));
+        append(RowVersion.tombstone(marker == null ? new RowVersions(table, DROP_KEY) : marker, kind, at));
         publish(at);
         history.dropping(table);
         heapBytes -= table.heapBytes();
@@ -279,9 +280,8 @@ final class RowStore {
      */
     private void unindexRows(Table table) {
         if (table.rowCount() < expiring.size() + claimed.size()) {
-            table.rows().values().stream()
-                    .map(RowVersions::row)
-                    .filter(Objects::nonNull)
+            table.rows()
+                    .rowsAt(RowTree.NOW, RowVersion.NO_VALUE, Optional.empty())
                     .forEach(this::unindex);
         } else {
             expiring.forget(table);
@@ -358,13 +358,12 @@ final class RowStore {
     private void append(RowVersion version) {
         RowVersions versions = version.versions;
         RowVersion before = versions.head;
-        version.previous = before;
         count(versions.table, before, version);
         if (before != null) {
             unindex(before);
         }
         index(version);
-        versions.head = version;
+        versions.table.append(version);
         if (last == null) {
             first = version;
         } else {

@@ -4,15 +4,14 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /** All versions of one row, newest first. Only the group's thread writes, but any thread may read. */
-final class RowVersions {
+final class RowVersions extends Keyed {
 
     final Table table;
-    final byte[] key;
     volatile @Nullable RowVersion head;
 
     RowVersions(Table table, byte[] key) {
+        super(key);
         this.table = table;
-        this.key = key;
     }
 
     /**
@@ -46,6 +45,6 @@ final class RowVersions {
     /** Returns the current row, or null if it does not exist. Must be called on the group's thread. */
     @Nullable
     RowVersion row() {
-        return rowAt(Long.MAX_VALUE);
+        return rowAt(RowTree.NOW);
     }
 }

@@ -2,9 +2,7 @@ package org.consort.database.machine;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -73,6 +71,15 @@ final class SnapshotReads {
      */
     static Optional<Row> find(RowStore store, String table, Key key) {
         return get(store, store.directory().find(table).name, key);
+    }
+
+    /** Counts the current rows of a range. A table that does not exist has none. */
+    static long count(RowStore store, String table, KeyRange range) {
+        try (Pinned snapshot = now(store)) {
+            return snapshot.findRows(table)
+                    .map(rows -> snapshot.count(rows, range))
+                    .orElse(0L);
+        }
     }
 
     /**
@@ -153,13 +160,11 @@ final class SnapshotReads {
         public List<Row> scan(String table, KeyRange range, int limit) {
             checkLimit(limit);
             List<RowVersion> rows = new ArrayList<>();
-            for (RowVersions versions : rows(table, range)) {
-                RowVersion row = versions.rowAt(revision());
-                if (row != null) {
-                    rows.add(row);
-                    if (rows.size() == limit) {
-                        break;
-                    }
+            for (RowVersion row : rows(table)
+                    .rowsAt(revision(), range.from().bytes(), range.to().map(Key::bytes))) {
+                rows.add(row);
+                if (rows.size() == limit) {
+                    break;
                 }
             }
             return listOf(rows, SnapshotReads::row);
@@ -167,9 +172,11 @@ final class SnapshotReads {
 
         @Override
         public long count(String table, KeyRange range) {
-            return rows(table, range).stream()
-                    .filter(versions -> versions.rowAt(revision()) != null)
-                    .count();
+            return count(rows(table), range);
+        }
+
+        private long count(RowTree rows, KeyRange range) {
+            return rows.countAt(revision(), range.from().bytes(), range.to().map(Key::bytes));
         }
 
         @Override
@@ -179,24 +186,23 @@ final class SnapshotReads {
             }
         }
 
-        private Collection<RowVersions> rows(String table, KeyRange range) {
-            return Table.range(rows(table), range.from().bytes(), range.to().map(Key::bytes))
-                    .values();
-        }
-
-        private NavigableMap<byte[], RowVersions> rows(String name) {
+        private RowTree rows(String name) {
             if (closed.get()) {
                 throw new IllegalStateException("the snapshot of revision " + revision() + " is closed");
             }
+            return findRows(name).orElseThrow(() -> {
+                DeclinedException why = store.directory().missing(name);
+                return new RejectedException(why.reason(), why.detail());
+            });
+        }
+
+        private Optional<RowTree> findRows(String name) {
             @Nullable Table table = find(name);
-            if (table != null) {
-                NavigableMap<byte[], RowVersions> rows = table.rows();
-                if (table.isReadableAt(revision())) {
-                    return rows;
-                }
+            if (table == null) {
+                return Optional.empty();
             }
-            DeclinedException why = store.directory().missing(name);
-            throw new RejectedException(why.reason(), why.detail());
+            RowTree rows = table.rows();
+            return table.isReadableAt(revision()) ? Optional.of(rows) : Optional.empty();
         }
 
         /**

@@ -47,7 +47,7 @@ final class StateSnapshot implements Snapshot {
     private final AtomicLong keptBytes = new AtomicLong();
 
     /** The rows of a table. They remain available even if the table is dropped while the snapshot is being written. */
-    private record TableRows(Collection<RowVersions> all, boolean isDropped) {}
+    private record TableRows(Iterable<RowVersions> all, boolean isDropped) {}
 
     /**
      * Captures the state at its current revision.
@@ -75,15 +75,15 @@ final class StateSnapshot implements Snapshot {
         this.source = new DatabaseState(store, state.locks(), epoch);
     }
 
-    private static Collection<RowVersions> rowsOf(Table table, @Nullable Set<String> parts) {
+    private static Iterable<RowVersions> rowsOf(Table table, @Nullable Set<String> parts) {
         if (parts == null || parts.contains(table.name)) {
-            return table.rows().values();
+            return table.rows().versions();
         }
         String prefix = table.name + "/";
         return parts.stream()
                 .filter(part -> part.startsWith(prefix))
                 .map(part -> part.substring(prefix.length()).getBytes(StandardCharsets.UTF_8))
-                .sorted(SortedRows.KEY_ORDER)
+                .sorted(Keyed.KEY_ORDER)
                 .flatMap(key -> Stream.ofNullable(table.rows().get(key)))
                 .toList();
     }

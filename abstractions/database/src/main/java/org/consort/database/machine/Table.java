@@ -5,8 +5,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentNavigableMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import org.consort.database.DatabaseError;
 import org.consort.database.TableInfo;
 import org.consort.models.DeclinedException;
@@ -32,7 +30,7 @@ final class Table {
     final NavigableMap<Long, Lease> leases = new TreeMap<>();
 
     /** The unclaimed rows of the table's queues, sorted by {@link RowVersion#placeInQueue}. */
-    final NavigableMap<byte[], RowVersion> queued = new TreeMap<>(SortedRows.KEY_ORDER);
+    final NavigableMap<byte[], RowVersion> queued = new TreeMap<>(Keyed.KEY_ORDER);
 
     /** True if the table has its own reserve of memory and locks; see {@link Limits#isReserved}. */
     final boolean isReserved;
@@ -43,8 +41,7 @@ final class Table {
 
     private volatile long dropped;
     private volatile boolean hasReleasedRows;
-    private volatile ConcurrentNavigableMap<byte[], RowVersions> versionsByKey =
-            new ConcurrentSkipListMap<>(SortedRows.KEY_ORDER);
+    private volatile RowTree tree = RowTree.EMPTY;
     long quota;
     private long bytes;
     private long rows;
@@ -70,20 +67,12 @@ final class Table {
 
     @Nullable
     RowVersions versions(byte[] key) {
-        return versionsByKey.get(key);
+        return tree.get(key);
     }
 
-    /**
-     * Returns the versions of the rows in a key range. The map is weakly consistent: another thread sees at least the
-     * rows that existed when it began to iterate.
-     */
-    NavigableMap<byte[], RowVersions> rows(byte[] from, Optional<byte[]> to) {
-        return range(versionsByKey, from, to);
-    }
-
-    /** Returns the versions of all rows. The returned map keeps its rows even if the table is dropped later. */
-    NavigableMap<byte[], RowVersions> rows() {
-        return versionsByKey;
+    /** Returns the rows that the table has now. The tree keeps them even if the table is dropped later. */
+    RowTree rows() {
+        return tree;
     }
 
     static <V> NavigableMap<byte[], V> range(NavigableMap<byte[], V> rows, byte[] from, Optional<byte[]> to) {
@@ -105,15 +94,20 @@ final class Table {
         return lease;
     }
 
-    RowVersions make(byte[] key) {
-        RowVersions versions = new RowVersions(this, key);
-        versionsByKey.put(key, versions);
-        return versions;
+    /** Makes a version the newest one of its row, and adds the row to the table if it is the first. */
+    void append(RowVersion version) {
+        RowVersion before = version.versions.head;
+        version.previous = before;
+        version.versions.head = version;
+        int moreRows = rowsOf(version) - rowsOf(before);
+        if (before == null || moreRows != 0) {
+            tree = tree.with(version.versions, moreRows, version.revision);
+        }
     }
 
     /** Replaces all rows with the given rows, which must be sorted by key. */
     void load(List<RowVersions> sorted) {
-        versionsByKey = new ConcurrentSkipListMap<>(new SortedRows(sorted));
+        tree = RowTree.of(sorted);
     }
 
     /** Frees all rows except the given ones. A concurrent reader must check {@link #isReadableAt} after it has read. */
@@ -142,8 +136,9 @@ final class Table {
         return dropped;
     }
 
+    /** Removes a deleted row that can no longer be read. */
     void remove(RowVersions versions) {
-        versionsByKey.remove(versions.key, versions);
+        tree = tree.without(versions);
     }
 
     /**

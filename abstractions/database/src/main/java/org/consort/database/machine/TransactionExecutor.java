@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -12,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.consort.MemberId;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
@@ -290,9 +292,9 @@ final class TransactionExecutor {
     private void claim(Table table, byte[] prefix) {
         Optional<byte[]> end = KeyRange.prefix(Key.of(prefix)).to().map(Key::bytes);
         for (RowVersion free : Table.range(table.queued, prefix, end).values()) {
-            budget.visit();
+            budget.visit(1);
             RowKey rowKey = new RowKey(table, free.versions.key);
-            if (!staged.containsKey(rowKey) && findDeleted(rowKey) < 0) {
+            if (!isWritten(rowKey)) {
                 stageInQueue(rowKey, RowVersion.CLAIMED, free.value);
                 get(rowKey);
                 return;
@@ -324,14 +326,21 @@ final class TransactionExecutor {
         Optional<byte[]> to = Fields.rangeEnd(in, from);
         int limit = in.getInt(0, Integer.MAX_VALUE);
         long revision = in.getLong(0, Long.MAX_VALUE);
-        Range range = revision == 0
-                ? current(table, from, to, limit)
-                : stored(table.rows(from, to).values(), readable(table, revision), limit);
+        Range range;
+        if (revision == 0) {
+            range = current(table, from, to, limit);
+        } else {
+            checkReadable(table, revision);
+            long count = table.rows().countAt(revision, from, to);
+            budget.visit(count);
+            budget.passHistory(table.rows().versions(from, to), revision);
+            range = new Range(first(limit, table.rows().rowsAt(revision, from, to), row -> true), count);
+        }
         range.rows().forEach(row -> budget.read(row.versions.key.length + row.value.length));
         results.ranges().add(range);
     }
 
-    private long readable(Table table, long revision) {
+    private void checkReadable(Table table, long revision) {
         if (revision > store.revision()) {
             throw new DeclinedException(
                     DatabaseError.FUTURE_REVISION,
@@ -341,7 +350,6 @@ final class TransactionExecutor {
             throw new DeclinedException(DatabaseError.COMPACTED, SnapshotReads.compacted(store, revision));
         }
         checkNotDropped(table, revision, DatabaseError.COMPACTED);
-        return revision;
     }
 
     private void checkNotDropped(Table table, long since, DatabaseError error) {
@@ -359,40 +367,56 @@ final class TransactionExecutor {
 
     /** Returns the rows of a key range, including the effects of the transaction's previous steps. */
     private Range current(Table table, byte[] from, Optional<byte[]> to, int limit) {
-        Iterable<RowVersions> untouched = () -> table.rows(from, to).values().stream()
-                .filter(versions -> !staged.containsKey(new RowKey(table, versions.key)))
-                .iterator();
-        Range stored = stored(untouched, Long.MAX_VALUE, limit);
-        List<RowVersion> rows = new ArrayList<>(stored.rows());
-        for (Map.Entry<RowKey, Staged> write :
-                staged.tailMap(new RowKey(table, from)).entrySet()) {
-            if (write.getKey().table() != table || !isIn(write.getKey().key(), from, to)) {
+        RowKey start = new RowKey(table, from);
+        Predicate<RowKey> isInRange = rowKey -> rowKey.table() == table && isIn(rowKey.key(), from, to);
+        List<Staged> writes = new ArrayList<>();
+        for (Map.Entry<RowKey, Staged> write : staged.tailMap(start).entrySet()) {
+            if (!isInRange.test(write.getKey())) {
                 break;
             }
-            budget.visit();
-            Optional.ofNullable(write.getValue().row()).ifPresent(rows::add);
+            writes.add(write.getValue());
         }
-        long count = stored.count() + rows.size() - stored.rows().size();
-        rows.sort(Comparator.comparing(row -> row.versions.key, SortedRows.KEY_ORDER));
-        return new Range(rows.subList(0, Math.min(limit, rows.size())), count);
+        List<RowVersions> replaced =
+                writes.stream().map(Staged::stored).filter(Objects::nonNull).toList();
+        long unstaged = table.rows().countAt(RowTree.NOW, from, to)
+                - replaced.stream().filter(versions -> versions.row() != null).count();
+        budget.visit(unstaged + writes.size());
+        budget.passHistory(table.rows().versions(from, to), RowTree.NOW, replaced);
+
+        List<RowVersion> rows =
+                first(limit, table.rows().rowsAt(RowTree.NOW, from, to), row -> !isWritten(RowKey.of(row)));
+        List<RowVersion> written =
+                writes.stream().map(Staged::row).filter(Objects::nonNull).toList();
+        rows.addAll(written);
+        rows.sort(Comparator.comparing(row -> row.versions.key, Keyed.KEY_ORDER));
+        return new Range(
+                rows.subList(0, Math.min(limit, rows.size())),
+                unstaged - countDeleted(start, isInRange) + written.size());
     }
 
-    /**
-     * Returns the stored rows of a key range at a revision.
-     *
-     * @param revision the revision to read, or {@code Long.MAX_VALUE} for the current rows without those that previous
-     *     range deletions have removed
-     */
-    private Range stored(Iterable<RowVersions> range, long revision, int limit) {
+    /** Counts the rows of a range that previous range deletions have removed. */
+    private long countDeleted(RowKey start, Predicate<RowKey> isInRange) {
+        int index = findDeleted(start);
+        return deleted.subList(index < 0 ? ~index : index, deleted.size()).stream()
+                .map(RowKey::of)
+                .takeWhile(isInRange)
+                .count();
+    }
+
+    private static List<RowVersion> first(int limit, Iterable<RowVersion> range, Predicate<RowVersion> isWanted) {
         List<RowVersion> rows = new ArrayList<>();
-        long count = 0;
-        for (RowVersions versions : range) {
-            RowVersion row = budget.rowAt(versions, revision);
-            if (row != null && (revision < Long.MAX_VALUE || findDeleted(RowKey.of(row)) < 0) && count++ < limit) {
+        for (Iterator<RowVersion> all = range.iterator(); rows.size() < limit && all.hasNext(); ) {
+            RowVersion row = all.next();
+            if (isWanted.test(row)) {
                 rows.add(row);
             }
         }
-        return new Range(rows, count);
+        return rows;
+    }
+
+    /** Returns true if a previous step has written or deleted the row. */
+    private boolean isWritten(RowKey rowKey) {
+        return staged.containsKey(rowKey) || findDeleted(rowKey) >= 0;
     }
 
     private void stage(RowKey rowKey, byte[] value, long expires, long lease) {

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongConsumer;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -106,6 +107,7 @@ final class WriteHistory {
     private volatile long limitBytes = Limits.HISTORY_BYTES;
     private long bytes;
     private long replacedBytes;
+    private long versionCount;
 
     WriteHistory(long floor) {
         this.floor = floor;
@@ -159,6 +161,11 @@ final class WriteHistory {
         return next - first;
     }
 
+    /** Returns the number of row versions that these writes have created. Must be called on the group's thread. */
+    long versionCount() {
+        return versionCount;
+    }
+
     /** The number of rows with versions that are kept only for pins. */
     int retained() {
         return retained.size();
@@ -210,6 +217,7 @@ final class WriteHistory {
         for (RowVersion version = commit; version != null; version = version.sibling) {
             written += version.heapBytes();
             replaced += Table.heapBytesOf(version.previous);
+            versionCount++;
         }
         commitBytes[slot] = (int) Math.min(Integer.MAX_VALUE, written);
         commitReplacedBytes[slot] = (int) Math.min(Integer.MAX_VALUE, replaced);
@@ -272,11 +280,11 @@ final class WriteHistory {
         if (table.rowCount() < size()) {
             // Scan the table instead of the history, so that dropping a small table does not read the writes to all
             // other tables.
-            return table.rows().values().stream()
+            return StreamSupport.stream(table.rows().versions().spliterator(), false)
                     .filter(versions -> isWrittenAfter(versions, lastDropped))
                     .toList();
         }
-        Map<byte[], RowVersions> rows = new TreeMap<>(SortedRows.KEY_ORDER);
+        Map<byte[], RowVersions> rows = new TreeMap<>(Keyed.KEY_ORDER);
         for (long at = indexAfter(table.created, next); at < next; at++) {
             for (RowVersion version = slot(at); version != null; version = version.sibling) {
                 if (version.versions.table == table) {
@@ -299,7 +307,7 @@ final class WriteHistory {
         if (!TransactionExecutor.isIn(from, from, to)) {
             return Optional.empty();
         }
-        Iterator<RowVersions> range = table.rows(from, to).values().iterator();
+        Iterator<RowVersions> range = table.rows().versions(from, to).iterator();
         for (long at = indexAfter(revision, next); at < next; at++) {
             for (RowVersion version = slot(at); version != null; version = version.sibling) {
                 onWrite.run();
@@ -448,6 +456,7 @@ final class WriteHistory {
             version = sibling;
             rows++;
         }
+        versionCount -= rows;
         forgetRetained(2 * rows);
     }
 

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
@@ -234,6 +235,31 @@ class BranchesTest {
     }
 
     @Test
+    void limit_on_the_history_of_ranges_is_exact_for_each_kind_of_step() {
+        Transaction.Builder rows = Transaction.builder();
+        IntStream.rangeClosed(0, 2048).forEach(i -> rows.put(T, Key.of(i), ONE));
+        long filled = run(rows).revision();
+        run(Transaction.builder().delete(T, KeyRange.of(Key.of(0), Key.of(2048))));
+        run(Transaction.builder().put(T, Key.of(5000), ONE));
+        run(Transaction.builder().delete(T, Key.of(5000)));
+        KeyRange first = KeyRange.only(Key.of(0));
+        // The comparison fails at row 2,048, so it does not reach row 5,000.
+        List<Comparison> isEmpty = List.of(Comparison.of(T, KeyRange.all()).version(Comparison.Operator.EQUAL, 0));
+        Supplier<Transaction.Builder> atLimit = () -> {
+            Transaction.Builder steps =
+                    Transaction.builder().branch(isEmpty, Transaction.builder(), Transaction.builder());
+            IntStream.range(1, 1024).forEach(i -> steps.scan(T, KeyRange.of(Key.of(0), Key.of(5000)), 1));
+            return steps;
+        };
+
+        run(atLimit.get());
+        assertRejected(DatabaseError.LIMIT, atLimit.get().scan(T, first, 0));
+        assertRejected(DatabaseError.LIMIT, atLimit.get().scanAt(filled, T, first, 0));
+        assertRejected(DatabaseError.LIMIT, atLimit.get().delete(T, first));
+        run(atLimit.get().put(T, Key.of(0), ONE).scan(T, first, 0));
+    }
+
+    @Test
     void submit_large_raises_the_limit_of_visited_rows_by_three_times_the_rows_in_the_database() {
         Transaction.Builder rows = Transaction.builder();
         IntStream.range(0, 512).forEach(i -> rows.put(T, Key.of(i), ONE));
@@ -255,18 +281,22 @@ class BranchesTest {
     }
 
     @Test
-    void range_deletes_puts_and_gets_in_one_transaction_see_each_others_effects() {
+    void range_deletes_puts_and_reads_in_one_transaction_see_each_others_effects() {
         Random random = new Random(1);
         TreeSet<Key> expected = new TreeSet<>();
         for (int round = 0; round < 100; round++) {
             Transaction.Builder steps = Transaction.builder();
             List<Long> counts = new ArrayList<>();
             List<Boolean> found = new ArrayList<>();
+            List<Key> scanned = new ArrayList<>();
             for (int step = 0; step < 16; step++) {
                 int number = random.nextInt(24);
                 Key key = Key.of(number);
                 steps.get(T, key);
                 found.add(expected.contains(key));
+                steps.scan(T, KeyRange.from(key), 3);
+                counts.add((long) expected.tailSet(key).size());
+                scanned.addAll(expected.tailSet(key).stream().limit(3).toList());
                 if (round % 2 == 0 || random.nextBoolean()) {
                     steps.put(T, key, ONE);
                     expected.add(key);
@@ -281,6 +311,11 @@ class BranchesTest {
             assertEquals(
                     counts, result.ranges().stream().map(RangeResult::count).toList());
             assertEquals(found, result.rows().stream().map(Optional::isPresent).toList());
+            assertEquals(
+                    scanned,
+                    result.ranges().stream()
+                            .flatMap(range -> keys(range).stream())
+                            .toList());
             assertEquals(List.copyOf(expected), keys(all()));
         }
     }

@@ -28,7 +28,7 @@ class RowCacheTest {
         rows.forEach(row -> assertSame(row, cache.find(table, row.key)));
 
         // Once the rows are removed from the table, a successful lookup must be a cache hit.
-        rows.forEach(table::remove);
+        table.load(List.of());
 
         long hits =
                 rows.stream().filter(row -> cache.find(table, row.key) == row).count();
@@ -37,9 +37,9 @@ class RowCacheTest {
 
     private List<RowVersions> createRows(int count) {
         List<RowVersions> rows = IntStream.range(0, count)
-                .mapToObj(number -> table.make(("key/" + number).getBytes(StandardCharsets.US_ASCII)))
+                .mapToObj(number -> new RowVersions(table, ("key/" + number).getBytes(StandardCharsets.US_ASCII)))
                 .toList();
-        rows.forEach(row -> row.head = RowVersion.put(row, new RowStore.Draft(new byte[0], 2, null)));
+        rows.forEach(row -> table.append(RowVersion.put(row, new RowStore.Draft(new byte[0], 2, null))));
         return rows;
     }
 }
