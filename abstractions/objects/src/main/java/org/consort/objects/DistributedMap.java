@@ -212,7 +212,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     @Override
     public int size() {
-        return (int) Math.min(table.size(), Integer.MAX_VALUE);
+        return (int) Math.min(table.size(KeyRange.all()), Integer.MAX_VALUE);
     }
 
     // Writes

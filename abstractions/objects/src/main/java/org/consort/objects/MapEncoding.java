@@ -49,7 +49,10 @@ final class MapEncoding<K, V> {
 
     /** Throws if the table contains keys of another type, in which case a key could wrongly appear to be absent. */
     void checkKeyType(Key key) {
-        if (!isKeyTypeChecked && keys instanceof BuiltInCodec<K> codec && codec.type() != byte[].class) {
+        if (!isKeyTypeChecked
+                && keys instanceof BuiltInCodec<K> codec
+                && codec.type() != byte[].class
+                && table.count(KeyRange.all()) > 0) {
             KeyRange own = codec.hasHeader()
                     ? KeyRange.prefix(Key.of(Arrays.copyOf(key.bytes(), PlainEncoding.HEADER_BYTES)))
                     : new KeyRange(Key.FIRST, Optional.of(Key.of(new byte[] {PlainEncoding.MARKER})));

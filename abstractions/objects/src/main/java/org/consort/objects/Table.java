@@ -30,7 +30,6 @@ import org.consort.database.Key;
 import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.RowEvent;
-import org.consort.database.TableInfo;
 import org.consort.database.Transaction;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -261,16 +260,17 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows(range), Spliterator.ORDERED), false);
     }
 
-    /** Counts the rows for the application. */
-    long size() {
-        if (readsLocally()) {
-            // This waits until this node has a replica of the database.
-            get(ANY_KEY, Deadline.forRequest());
-        } else {
+    /** Counts the rows of a range for the application. */
+    long size(KeyRange range) {
+        if (!readsLocally()) {
             catchUp();
         }
-        TableInfo info = database().tables().get(name);
-        return info == null ? 0 : info.rows();
+        return count(range);
+    }
+
+    /** Counts the rows of a range in this node's replica. */
+    long count(KeyRange range) {
+        return session.readLocally(() -> database().count(name, range), Deadline.forRequest());
     }
 
     /**

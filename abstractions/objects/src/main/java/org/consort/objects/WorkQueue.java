@@ -101,12 +101,9 @@ public final class WorkQueue<T> {
         return poll(Deadline.interruptible(timeout));
     }
 
-    /**
-     * Returns the number of unacknowledged items, including the items that workers have taken. Takes time proportional
-     * to that number.
-     */
+    /** Returns the number of unacknowledged items, including the items that workers have taken. */
     public long size() {
-        return table.scan(KeyRange.prefix(prefix)).count();
+        return table.size(KeyRange.prefix(prefix));
     }
 
     /**
