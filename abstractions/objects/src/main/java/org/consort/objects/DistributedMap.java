@@ -43,12 +43,13 @@ import org.jspecify.annotations.Nullable;
  * share. The view {@link #local} needs none. An iterator shows the map as it was when the iterator was created. If the
  * database's history no longer reaches back that far, it continues with the current entries. Values are copies.
  *
- * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear} and asynchronous writes
- * share entries. {@code compute} and {@code merge} call their function on the caller's thread. After a conflict, the
- * writers of that key take turns, and the function runs again. If the function writes that key, that write throws
- * {@link IllegalStateException}. Bulk operations are not atomic. If the codec can't decode the previous value,
- * {@code put} and {@code remove} throw after they have written. {@code compute}, {@code merge} and {@code replace} keep
- * the components of the previous value that this release {@linkplain Codec#of(Class) does not know}.
+ * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear}, {@link #replaceAll}, the
+ * views' {@code removeIf} and asynchronous writes share entries. {@code compute} and {@code merge} call their function
+ * on the caller's thread. After a conflict, the writers of that key take turns, and the function runs again. If the
+ * function writes that key, that write throws {@link IllegalStateException}. Bulk operations are not atomic. If the
+ * codec can't decode the previous value, {@code put} and {@code remove} throw after they have written. {@code compute},
+ * {@code merge} and {@code replace} keep the components of the previous value that this release
+ * {@linkplain Codec#of(Class) does not know}.
  *
  * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
  * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is
@@ -273,6 +274,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     }
 
     private CompletableFuture<Optional<V>> previousAsync(Key row, Transaction.Builder getThenWrite, int valueBytes) {
+        BulkUpdate.sendPending(table);
         return table.session()
                 .asyncWrites()
                 .submit(
@@ -358,13 +360,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                 return value == null ? unchanged : put(unchanged, row, encoding.bytes(value));
             }
             byte[] bytes = encoding.updated(Table.bytes(old.get()), encoding.value(old.get()), call::apply);
-            if (bytes == null) {
-                return unchanged.delete(table.name(), row);
-            }
-            // Unlike a put, an update keeps the row's time to live.
-            return timeToLive.isEmpty()
-                    ? unchanged.update(table.name(), row, Optional.of(bytes), OptionalLong.empty())
-                    : put(unchanged, row, bytes);
+            return bytes == null ? unchanged.delete(table.name(), row) : update(unchanged, row, bytes);
         });
         return result.get();
     }
@@ -382,10 +378,28 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return compute(key, (same, old) -> old == null ? value : function.apply(old, value));
     }
 
+    /**
+     * Replaces each value as {@link #computeIfPresent} does, but writes in batches of up to about 1,000 entries or 1
+     * MiB. If the function uses this map, the pending batch is written first.
+     */
     @Override
     public void replaceAll(BiFunction<? super K, ? super V, ? extends V> function) {
         requireNonNull(function, "function");
-        keySet().forEach(key -> computeIfPresent(key, (same, old) -> requireNonNull(function.apply(key, old))));
+        BiFunction<K, V, V> checked = (key, old) -> requireNonNull(function.apply(key, old));
+        BulkUpdate.run(
+                table,
+                // The iterator shows an earlier revision, so its row is more likely to cause a conflict.
+                listed -> table.get(listed.key(), Deadline.forRequest()).map(row -> replacement(row, checked)),
+                key -> computeIfPresent(encoding.key(key), checked) != null);
+    }
+
+    private WriteBatch.Write replacement(Row row, BiFunction<K, V, V> function) {
+        K key = encoding.key(row.key());
+        Turns turns = new Turns(table, row.key());
+        turns.refuseRecursion();
+        byte[] bytes = turns.callUpdateFunction(() -> requireNonNull(encoding.updated(
+                Table.bytes(row), encoding.value(row), old -> function.apply(key, requireNonNull(old)))));
+        return WriteBatch.Write.ifUnchanged(table, row, update(Transaction.builder(), row.key(), bytes), bytes.length);
     }
 
     /**
@@ -422,6 +436,13 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return timeToLive.isPresent()
                 ? steps.put(table.name(), key, value, timeToLive.get())
                 : steps.put(table.name(), key, value);
+    }
+
+    /** Like {@link #put(Transaction.Builder, Key, byte[])}, but keeps the row's time to live if this view has none. */
+    private Transaction.Builder update(Transaction.Builder steps, Key key, byte[] value) {
+        return timeToLive.isEmpty()
+                ? steps.update(table.name(), key, Optional.of(value), OptionalLong.empty())
+                : put(steps, key, value);
     }
 
     private @Nullable V previous(Key row, Transaction.Builder getThenWrite) {

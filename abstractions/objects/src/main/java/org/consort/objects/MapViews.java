@@ -78,12 +78,12 @@ final class MapViews<K, V> {
 
             @Override
             public boolean remove(Object value) {
-                return removeRows(encoding.hasValue(value), 1);
+                return removeFirst(encoding.hasValue(value));
             }
 
             @Override
             public boolean removeIf(Predicate<? super V> filter) {
-                return removeRows(row -> filter.test(encoding.value(row)), Long.MAX_VALUE);
+                return removeRows(row -> filter.test(encoding.value(row)));
             }
 
             @Override
@@ -126,7 +126,7 @@ final class MapViews<K, V> {
 
         @Override
         public boolean removeIf(Predicate<? super E> filter) {
-            return removeRows(row -> filter.test(element.apply(row)), Long.MAX_VALUE);
+            return removeRows(row -> filter.test(element.apply(row)));
         }
 
         @Override
@@ -191,22 +191,25 @@ final class MapViews<K, V> {
         }
     }
 
-    /**
-     * Removes up to {@code limit} rows that match the predicate. Skips a row that is written between the test and the
-     * removal.
-     */
-    private boolean removeRows(Predicate<Row> matches, long limit) {
-        Iterator<Row> rows = table.rows(KeyRange.all());
-        long removed = 0;
-        while (removed < limit && rows.hasNext()) {
-            Row row = rows.next();
-            Transaction.Builder removal = Transaction.builder()
-                    .ifRevision(table.name(), row.key(), row.revision())
-                    .delete(table.name(), row.key());
-            if (matches.test(row) && table.tryCommit(removal, Deadline.forRequest())) {
-                removed++;
-            }
-        }
-        return removed > 0;
+    /** Removes the rows that match the predicate. Skips a row that is written between the test and the removal. */
+    private boolean removeRows(Predicate<Row> matches) {
+        return BulkUpdate.run(
+                table,
+                row -> Optional.of(row)
+                        .filter(matches)
+                        .map(match -> WriteBatch.Write.ifUnchanged(
+                                table, row, Transaction.builder().delete(table.name(), row.key()), 0)),
+                written -> false);
+    }
+
+    /** Like {@link #removeRows}, but stops after one removal. */
+    private boolean removeFirst(Predicate<Row> matches) {
+        return table.scan(KeyRange.all())
+                .filter(matches)
+                .anyMatch(row -> table.tryCommit(
+                        Transaction.builder()
+                                .ifRevision(table.name(), row.key(), row.revision())
+                                .delete(table.name(), row.key()),
+                        Deadline.forRequest()));
     }
 }

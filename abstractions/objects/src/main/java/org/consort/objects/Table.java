@@ -70,6 +70,11 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
         return new Table(session, opened, name, isLocal, given.and(new Fence(Set.of(grant))), followsThread);
     }
 
+    /** Returns true if both are views of the same table at the same node. */
+    boolean isSame(Table other) {
+        return name.equals(other.name) && session.equals(other.session);
+    }
+
     /** Returns the fence of a write that the calling thread makes now. */
     Fence fence() {
         return followsThread ? given.andThread(session) : given;
@@ -165,6 +170,7 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
 
     /** Waits for this node's asynchronous writes to a row. */
     void awaitWrites(Key key) {
+        BulkUpdate.sendPending(this);
         awaitWrites(
                 Turns.isHeld()
                         ? UnfinishedWrites.ofThread().settled()
@@ -176,6 +182,7 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
      * those of other threads may be waiting for that turn.
      */
     private void awaitWrites() {
+        BulkUpdate.sendPending(this);
         awaitWrites(
                 Turns.isHeld()
                         ? UnfinishedWrites.ofThread().settled()
@@ -244,14 +251,13 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
 
     /** Reads a row for the application. */
     Optional<Row> lookUp(Key key) {
+        BulkUpdate.sendPending(this);
         return readsLocally() ? get(key, Deadline.forRequest()) : read(key);
     }
 
     /** Reads the rows of a range for the application. */
     Iterator<Row> rows(KeyRange range) {
-        if (!readsLocally()) {
-            catchUp();
-        }
+        prepareRangeRead();
         return new RowPages(this, range);
     }
 
@@ -262,10 +268,15 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
 
     /** Counts the rows of a range for the application. */
     long size(KeyRange range) {
+        prepareRangeRead();
+        return count(range);
+    }
+
+    private void prepareRangeRead() {
+        BulkUpdate.sendPending(this);
         if (!readsLocally()) {
             catchUp();
         }
-        return count(range);
     }
 
     /** Counts the rows of a range in this node's replica. */

@@ -55,12 +55,21 @@ record Turns(Table table, Key key) {
     /** Throws if the calling thread is running an update function of this row, which a write would make run forever. */
     void refuseRecursion() {
         for (Turns outer : UPDATING.get()) {
-            if (outer.key.equals(key)
-                    && outer.table.name().equals(table.name())
-                    && outer.table.session().equals(table.session())) {
+            if (outer.key.equals(key) && outer.table.isSame(table)) {
                 throw new IllegalStateException(
                         "the function of compute or merge has written its own key: return the new value instead");
             }
+        }
+    }
+
+    /** Calls an update function of this row, which {@linkplain #refuseRecursion must not write} the row itself. */
+    <T> T callUpdateFunction(Supplier<T> function) {
+        List<Turns> updating = UPDATING.get();
+        updating.add(this);
+        try {
+            return function.get();
+        } finally {
+            updating.remove(updating.size() - 1);
         }
     }
 
@@ -92,12 +101,9 @@ record Turns(Table table, Key key) {
         Supplier<Transaction.Builder> attempt = () -> {
             Optional<Row> old = table.get(key, Deadline.forRequest());
             long startNanos = System.nanoTime();
-            List<Turns> updating = UPDATING.get();
-            updating.add(this);
             try {
-                return function.apply(old);
+                return callUpdateFunction(() -> function.apply(old));
             } finally {
-                updating.remove(updating.size() - 1);
                 functionNanos.set(System.nanoTime() - startNanos);
             }
         };

@@ -1,7 +1,6 @@
 package org.consort.objects;
 
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
@@ -13,6 +12,7 @@ import java.util.stream.IntStream;
 import org.consort.ConsortException;
 import org.consort.Outcome;
 import org.consort.database.CommitResult;
+import org.consort.database.Comparison;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.Row;
@@ -42,12 +42,26 @@ final class WriteBatch {
     private int bytes;
 
     /**
-     * The steps that write one row without an earlier read. Either each write of a batch returns one row, or none does.
+     * The steps that write one row. The writes of a batch are all of one kind: each returns one row, or each is
+     * {@linkplain #ifUnchanged conditional}, or none is either.
      */
     record Write(Key key, List<TransactionStep> steps, int valueBytes, Fence fence) {
 
         Write(Key key, Transaction.Builder steps, int valueBytes) {
             this(key, steps.build().steps(), valueBytes, Fence.NONE);
+        }
+
+        /**
+         * Returns a write whose outcome is a conflict if the row has been written since it was read. The write is a
+         * branch, so that a conflict does not reject the batch.
+         */
+        static Write ifUnchanged(Table table, Row row, Transaction.Builder steps, int valueBytes) {
+            Comparison unchanged =
+                    Comparison.of(table.name(), row.key()).revision(Comparison.Operator.EQUAL, row.revision());
+            return new Write(
+                    row.key(),
+                    Transaction.builder().branch(List.of(unchanged), steps, Transaction.builder()),
+                    valueBytes);
         }
 
         Write fencedBy(Fence other) {
@@ -56,7 +70,10 @@ final class WriteBatch {
 
         /** Returns the number of transaction steps, including the step that checks the row's turn. */
         int stepCount() {
-            return steps.size() + 1;
+            int nested = steps.get(0) instanceof TransactionStep.Branch branch
+                    ? branch.conditions().size() + branch.then().size()
+                    : 0;
+            return steps.size() + nested + 1;
         }
 
         boolean isAddition() {
@@ -92,7 +109,7 @@ final class WriteBatch {
     }
 
     /** Counts the writes that have succeeded, and throws as soon as a write fails. */
-    private static final class Progress implements Consumer<List<Outcome<Optional<Row>>>> {
+    static final class Progress implements Consumer<List<Outcome<Optional<Row>>>> {
 
         private long written;
 
@@ -102,6 +119,15 @@ final class WriteBatch {
                 throw (written == 0 ? failure : partial(failure)).exception();
             }
             written += outcomes.size();
+        }
+
+        /** Counts a write that was made outside a batch. */
+        void countWrite() {
+            written++;
+        }
+
+        boolean hasWritten() {
+            return written > 0;
         }
 
         /**
@@ -167,14 +193,20 @@ final class WriteBatch {
                     && send(part.subList(part.size() / 2, part.size()), waits, receiver);
         } else if (!waits && outcome.isRejected(DatabaseError.LOCKED)) {
             return false;
-        } else if (outcome.isDone() && !outcome.orThrow().rows().isEmpty()) {
-            receiver.accept(IntStream.range(0, part.size())
-                    .mapToObj(i -> outcome.map(result -> result.rows().get(i)))
-                    .toList());
-        } else {
-            receiver.accept(Collections.nCopies(part.size(), outcome.map(result -> Optional.empty())));
         }
+        receiver.accept(IntStream.range(0, part.size())
+                .mapToObj(i -> outcomeOfWrite(outcome, i))
+                .toList());
         return true;
+    }
+
+    private static Outcome<Optional<Row>> outcomeOfWrite(Outcome<CommitResult> transaction, int index) {
+        List<Boolean> branches = transaction.isDone() ? transaction.orThrow().branches() : List.of();
+        if (!branches.isEmpty() && !branches.get(index)) {
+            return new Outcome.Rejected<>(DatabaseError.CONFLICT, "the row was written after it had been read");
+        }
+        return transaction.map(result ->
+                result.rows().isEmpty() ? Optional.empty() : result.rows().get(index));
     }
 
     /** Returns true if a transaction failed without effect, for a reason that may apply to only some of its writes. */

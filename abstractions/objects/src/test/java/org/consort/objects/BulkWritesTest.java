@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -41,7 +42,9 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests {@code putAll}, {@code clear}, and the deletion of distributed objects. */
+/**
+ * Tests {@code putAll}, {@code clear}, {@code replaceAll}, {@code removeIf}, and the deletion of distributed objects.
+ */
 class BulkWritesTest {
 
     @RegisterExtension
@@ -62,6 +65,10 @@ class BulkWritesTest {
         Map<String, Integer> entries = new TreeMap<>();
         IntStream.range(0, count).forEach(i -> entries.put(String.valueOf(10_000 + i), i));
         return entries;
+    }
+
+    private long commits() {
+        return database.statistics().number("database.history.writes");
     }
 
     private long logIndex() {
@@ -92,6 +99,126 @@ class BulkWritesTest {
     }
 
     @Test
+    void replace_all_and_remove_if_write_thousands_of_entries_in_a_few_batches() {
+        map.putAll(entries(3_000));
+        var other =
+                DistributedMap.of(group, "other", String.class, Integer.class).local();
+        long before = commits();
+
+        map.replaceAll((key, value) -> value + 1);
+        assertTrue(map.values().removeIf(value -> value > 1));
+        assertFalse(map.keySet().removeIf(key -> false));
+
+        assertEquals(Map.of("10000", 1), new HashMap<>(map));
+        assertEquals(6, commits() - before);
+
+        map.putAll(entries(1_000));
+        before = commits();
+        map.keySet().removeIf(key -> !other.containsKey(key));
+        assertEquals(1, commits() - before, "reading another map does not end a batch");
+    }
+
+    @Test
+    void remove_if_keeps_an_entry_that_is_written_after_its_test() {
+        map.putAll(entries(3));
+
+        assertTrue(map.values().removeIf(value -> {
+            if (value == 2) {
+                Caller.start(() -> map.put("10001", 1)).join();
+            }
+            return true;
+        }));
+
+        assertEquals(Map.of("10001", 1), new HashMap<>(map));
+        assertFalse(map.keySet()
+                .removeIf(key -> Caller.start(() -> map.put(key, 7)).join() != null));
+    }
+
+    @Test
+    void replace_all_repeats_the_function_only_for_entries_that_were_written_meanwhile() {
+        map.putAll(entries(4));
+        List<Integer> calls = new ArrayList<>();
+
+        map.replaceAll((key, value) -> {
+            calls.add(value);
+            if (value == 2) {
+                Caller.start(() -> List.of(map.remove("10000"), map.put("10001", 10), map.put("10003", 30)))
+                        .join();
+            }
+            return value + 1;
+        });
+
+        assertEquals(List.of(0, 1, 2, 30, 10), calls);
+        assertEquals(Map.of("10001", 11, "10002", 3, "10003", 31), new HashMap<>(map));
+    }
+
+    @Test
+    void function_of_a_bulk_write_sees_its_earlier_results() {
+        map.putAll(entries(10));
+
+        map.keySet().removeIf(key -> map.size() > 7);
+        assertEquals(7, map.size());
+        map.keySet().removeIf(key -> map.local().size() > 4);
+        map.replaceAll((key, value) -> map.local().getOrDefault(String.valueOf(10_000 + value - 1), 0) + value);
+
+        assertEquals(List.of(6, 13, 21, 30), List.copyOf(map.values()));
+    }
+
+    @Test
+    void write_of_the_function_follows_its_earlier_results() {
+        map.putAll(entries(3));
+
+        map.replaceAll((key, value) -> {
+            if (value == 1) {
+                map.put("10000", 100);
+            } else if (value == 2) {
+                map.putAsync("10001", 200).join();
+            }
+            return -1;
+        });
+
+        assertEquals(List.of(100, 200, -1), List.copyOf(map.values()));
+        assertThrows(IllegalStateException.class, () -> map.replaceAll((key, value) -> map.put(key, 0)));
+    }
+
+    @Test
+    void results_before_an_exception_of_the_function_take_effect() {
+        map.putAll(entries(4));
+
+        assertThrows(ArithmeticException.class, () -> map.replaceAll((key, value) -> 10 / (2 - value)));
+
+        assertEquals(List.of(5, 10, 2, 3), List.copyOf(map.values()));
+    }
+
+    @Test
+    void failed_batch_is_reported_even_if_the_function_catches_its_exception() {
+        map.putAll(entries(3));
+        database.lock(LockRequest.exclusive("map.m", Key.of("10001"))).join();
+
+        RejectedException locked = assertThrows(
+                RejectedException.class,
+                () -> map.values().removeIf(value -> {
+                    if (value == 2) {
+                        assertThrows(RejectedException.class, map::size);
+                    }
+                    return true;
+                }));
+
+        assertEquals(DatabaseError.LOCKED, locked.errorCode());
+        assertTrue(locked.detail().contains("The first 1 writes"), locked.detail());
+        assertEquals(List.of(1, 2), List.copyOf(map.values()));
+    }
+
+    @Test
+    void longest_key_can_be_replaced_and_removed() {
+        map.put("k".repeat(Key.LIMIT - 1), 1);
+
+        map.replaceAll((key, value) -> 2);
+
+        assertTrue(map.values().removeIf(value -> value == 2));
+    }
+
+    @Test
     void large_values_and_long_keys_are_split_into_batches_that_fit() {
         var large = DistributedMap.of(group, "large", String.class, byte[].class);
         Map<String, byte[]> entries = new HashMap<>();
@@ -99,6 +226,7 @@ class BulkWritesTest {
         IntStream.range(0, 1_000).forEach(i -> entries.put("k".repeat(8_000) + i, new byte[0]));
 
         large.putAll(entries);
+        large.replaceAll((key, value) -> value);
         assertEquals(entries.size(), large.size());
         large.clear();
         assertEquals(0, large.size());
