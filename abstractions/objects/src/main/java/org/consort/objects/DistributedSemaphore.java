@@ -57,8 +57,11 @@ public final class DistributedSemaphore {
 
     /** Acquires a permit. Waits for as long as it takes. */
     public Permit acquire() throws InterruptedException {
-        return Deadline.orInterrupted(acquireInTurn(Deadline.interruptible(Long.MAX_VALUE)))
-                .orElseThrow();
+        Deadline deadline = Deadline.interruptible(Long.MAX_VALUE);
+        // Unless a thread of this node is waiting, ask for a free permit first, which many threads can do at once.
+        Optional<Permit> free =
+                target.table().session().isTurnTaken(turnKey()) ? Optional.empty() : acquire(Deadline.interruptible(0));
+        return Deadline.orInterrupted(free.or(() -> acquireInTurn(deadline))).orElseThrow();
     }
 
     /**
@@ -80,7 +83,11 @@ public final class DistributedSemaphore {
      * waiting threads do not use up the group's limit on lock requests.
      */
     private Optional<Permit> acquireInTurn(Deadline deadline) {
-        return target.table().session().inTurn(List.of(target.what(), permits), deadline, () -> acquire(deadline));
+        return target.table().session().inTurn(turnKey(), deadline, () -> acquire(deadline));
+    }
+
+    private Object turnKey() {
+        return List.of(target.what(), permits);
     }
 
     private Optional<Permit> acquire(Deadline deadline) {

@@ -254,6 +254,11 @@ final class Session {
         }
     }
 
+    /** Returns true if a thread of this node has the turn for this key. */
+    boolean isTurnTaken(Object key) {
+        return queues.containsKey(key);
+    }
+
     /** Modifies the queue for a key, and then gives the turn to the waiter at its head. */
     private void changeQueue(Object key, Consumer<Deque<CompletableFuture<Void>>> change) {
         queues.compute(key, (same, old) -> {

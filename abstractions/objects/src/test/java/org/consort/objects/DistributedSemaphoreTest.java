@@ -1,5 +1,6 @@
 package org.consort.objects;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,6 +53,34 @@ class DistributedSemaphoreTest {
             };
         });
         Caller.awaitLocks(consort.group("a"), 0);
+    }
+
+    @Test
+    void threads_of_a_member_request_free_permits_without_waiting_for_each_other() throws InterruptedException {
+        DistributedSemaphore semaphore = semaphore("a");
+        semaphore.acquire().close();
+        Database other = consort.group("b").get(Database.class);
+        CompletableFuture<Void> isStalled = new CompletableFuture<>();
+        CountDownLatch resume = new CountDownLatch(1);
+        // Grants arrive on the callback thread, so no caller gets its answer while that thread is stalled.
+        consort.group("a").listen(new GroupListener() {
+            @Override
+            public void onView(View view) {
+                isStalled.complete(null);
+                assertDoesNotThrow(() -> resume.await());
+            }
+        });
+        isStalled.join();
+
+        List<Caller<DistributedSemaphore.Permit>> callers =
+                List.of(Caller.start(semaphore::acquire), Caller.start(semaphore::acquire));
+
+        try {
+            Caller.awaitAt(consort.group("b"), () -> other.locks().join().size() >= 2);
+        } finally {
+            resume.countDown();
+        }
+        callers.forEach(caller -> caller.join().close());
     }
 
     @Test
