@@ -17,6 +17,7 @@ public final class Bench {
                                             WORK: all one lat fail pause cut switch put cas lock handover read
             idle PEER [k=v...]              PEER: consort jgroups consort-etcd etcd
             compare [NAME|JAR...] [k=v...]  protocols beside ring and quorum; keys: members seed processes warm meas jvm out
+            features [PATTERN...] [k=v...]  every feature beside a peer or a baseline
             summary < LINES                 medians
             page RESULTS FOLDER             medians as a page with a picture
             machine                         what the page says of this machine""";
@@ -39,10 +40,7 @@ public final class Bench {
             return;
         }
         RunFolders folders = RunFolders.configured(words.contains("disk=yes"));
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
-            folders.remove();
-        }));
+        folders.cleanUpAtExit();
         if (words.indexOf("compare") == 0) {
             System.exit(compare(words.subList(1, words.size()), folders));
         }

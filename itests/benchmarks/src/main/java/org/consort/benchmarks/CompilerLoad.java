@@ -14,13 +14,13 @@ import java.util.Map;
  *
  * @param nanosByThread the processor time of each compiler thread, by its folder in {@code /proc}
  */
-record CompilerLoad(Map<Path, Long> nanosByThread) {
+public record CompilerLoad(Map<Path, Long> nanosByThread) {
 
     /** Linux reports processor time in hundredths of a second. */
     private static final long TICK_NANOS = 10_000_000;
 
     /** Reads the compiler threads of these processes. The result is empty on other systems than Linux. */
-    static CompilerLoad now(List<ProcessHandle> processes) {
+    public static CompilerLoad now(List<ProcessHandle> processes) {
         Map<Path, Long> nanos = new HashMap<>();
         for (ProcessHandle process : processes) {
             try (DirectoryStream<Path> threads = Files.newDirectoryStream(Path.of("/proc/" + process.pid(), "task"))) {
@@ -46,12 +46,12 @@ record CompilerLoad(Map<Path, Long> nanosByThread) {
     }
 
     /** Returns true if any JIT compiler thread was found. */
-    boolean isKnown() {
+    public boolean isKnown() {
         return !nanosByThread.isEmpty();
     }
 
     /** Returns the processor time that the compiler threads have used since an earlier sample. */
-    long nanosSince(CompilerLoad before) {
+    public long nanosSince(CompilerLoad before) {
         return nanosByThread.entrySet().stream()
                 .mapToLong(thread -> thread.getValue() - before.nanosByThread.getOrDefault(thread.getKey(), 0L))
                 .sum();

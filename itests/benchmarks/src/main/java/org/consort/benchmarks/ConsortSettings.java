@@ -15,7 +15,7 @@ import org.consort.NodeSettings;
  * Builds the settings of a Consort member from the options of a run. An option whose key begins with the transport's
  * name becomes a transport setting. Any other option with a dot in its key becomes a group setting.
  */
-final class ConsortSettings {
+public final class ConsortSettings {
 
     private ConsortSettings() {}
 
@@ -23,7 +23,7 @@ final class ConsortSettings {
         return location.options().text("transport", "tcp");
     }
 
-    static NodeSettings node(MemberLocation location) {
+    public static NodeSettings node(MemberLocation location) {
         String transport = transport(location);
         NodeSettings settings = NodeSettings.named("m" + location.index())
                 .with(transport, "bind", location.host())
@@ -36,7 +36,7 @@ final class ConsortSettings {
         return settings;
     }
 
-    static GroupSettings group(MemberLocation location, String protocol) throws IOException {
+    public static GroupSettings group(MemberLocation location, String protocol) throws IOException {
         String[] seeds = IntStream.range(0, location.members())
                 .mapToObj(member -> location.address(member, 0))
                 .toArray(String[]::new);
@@ -72,12 +72,12 @@ final class ConsortSettings {
      * Returns true if this member knows the leader, which it does not during a Raft election. The underlying statistics
      * can be up to a second old.
      */
-    static boolean knowsLeader(Group group) {
+    public static boolean knowsLeader(Group group) {
         return group.status().leader().isPresent();
     }
 
     /** Returns true if this member is the Raft leader or the ring's sequencer. */
-    static boolean isLeader(Group group) {
+    public static boolean isLeader(Group group) {
         return group.status().leader().equals(Optional.of(group.self()));
     }
 }

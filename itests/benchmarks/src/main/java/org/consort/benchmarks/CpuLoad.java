@@ -11,12 +11,12 @@ import java.util.List;
  *
  * @param known false where there is no {@code /proc/stat}
  */
-record CpuLoad(
+public record CpuLoad(
         boolean known, long user, long system, long irq, long idle, long steal, long oursNanos, long driverNanos) {
 
     private static final Path STAT = Path.of("/proc/stat");
 
-    static CpuLoad now(List<ProcessHandle> ours) throws IOException {
+    public static CpuLoad now(List<ProcessHandle> ours) throws IOException {
         long nanos = ours.stream().mapToLong(CpuLoad::cpuNanos).sum();
         long driver = cpuNanos(ProcessHandle.current());
         if (!Files.isReadable(STAT)) {

@@ -77,12 +77,11 @@ public final class EndpointCalls {
         }
     }
 
-    /** Registers the endpoint as the OSGi provider does, and an ordinary service. */
-    private static void provide(Services services) {
-        Sleeper object = EndpointCalls::pause;
-        services.register(new ServiceSpec<>(
-                Sleeper.class,
-                SLOW,
+    /** Describes an endpoint as the OSGi provider does. Its name must begin with the prefix of endpoints. */
+    public static <T> ServiceSpec<T> endpoint(Class<T> type, String name, T object, Executor executor) {
+        return new ServiceSpec<>(
+                type,
+                name,
                 object,
                 Optional.empty(),
                 ServiceSpec.HOT_STANDBY,
@@ -90,7 +89,13 @@ public final class EndpointCalls {
                 Optional.empty(),
                 Map.of(),
                 Optional.empty(),
-                Optional.of(threads(ENDPOINT_THREADS))));
+                Optional.of(executor));
+    }
+
+    /** Registers the endpoint, and an ordinary service. */
+    private static void provide(Services services) {
+        Sleeper object = EndpointCalls::pause;
+        services.register(endpoint(Sleeper.class, SLOW, object, threads(ENDPOINT_THREADS)));
         services.replicate(Sleeper.class, OTHER, object).stateless().active();
         Stream.of(SLOW, OTHER).forEach(name -> services.ready(name).join());
     }

@@ -12,7 +12,7 @@ import java.util.Set;
 /**
  * Adapts an embedded Hazelcast member. It offers an {@code IMap} and the map's per-key locks, but no ordered messages.
  */
-final class HazelcastAdapter implements ProductAdapter {
+public final class HazelcastAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Set.of("backups");
 
@@ -20,7 +20,14 @@ final class HazelcastAdapter implements ProductAdapter {
 
     private final HazelcastInstance member;
 
-    HazelcastAdapter(MemberLocation location) throws IOException {
+    public HazelcastAdapter(MemberLocation location) throws IOException {
+        location.awaitTurn();
+        member = Hazelcast.newHazelcastInstance(config(location));
+        location.passTurn();
+        location.await("all members", () -> member.getCluster().getMembers().size() == location.members());
+    }
+
+    static Config config(MemberLocation location) {
         Config config = new Config()
                 .setProperty("hazelcast.phone.home.enabled", "false")
                 .setProperty("hazelcast.logging.type", "slf4j")
@@ -35,10 +42,11 @@ final class HazelcastAdapter implements ProductAdapter {
                 .getJoin();
         join.getAutoDetectionConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true).addMember(location.address(0, 0));
-        location.awaitTurn();
-        member = Hazelcast.newHazelcastInstance(config);
-        location.passTurn();
-        location.await("all members", () -> member.getCluster().getMembers().size() == location.members());
+        return config;
+    }
+
+    public HazelcastInstance member() {
+        return member;
     }
 
     @Override

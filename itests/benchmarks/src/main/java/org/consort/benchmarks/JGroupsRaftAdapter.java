@@ -3,6 +3,7 @@ package org.consort.benchmarks;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Set;
@@ -20,7 +21,7 @@ import org.jgroups.raft.StateMachine;
  * Adapts jgroups-raft. Messages are submitted with {@code RaftHandle.setAsync}, and delivered through {@code apply} at
  * every member.
  */
-final class JGroupsRaftAdapter implements ProductAdapter {
+public final class JGroupsRaftAdapter implements ProductAdapter {
 
     static final Set<String> OPTIONS = Stream.concat(
                     JGroupsStack.OPTIONS.stream(), Stream.of("log", "commits", "maxlog"))
@@ -33,7 +34,7 @@ final class JGroupsRaftAdapter implements ProductAdapter {
     private final RAFT raft;
     private final Options noReturn = Options.create(true);
 
-    JGroupsRaftAdapter(MemberLocation location, Sink sink) throws Exception {
+    public JGroupsRaftAdapter(MemberLocation location, Sink sink) throws Exception {
         channel = new JChannel(new ByteArrayInputStream(stack(location).getBytes(StandardCharsets.UTF_8)));
         channel.name(name(location.index()));
         handle = new RaftHandle(channel, new Machine(sink));
@@ -46,6 +47,10 @@ final class JGroupsRaftAdapter implements ProductAdapter {
                 "a view of all, and a leader",
                 () -> channel.getView().size() == location.members() && raft.leader() != null);
         JGroupsStack.settle();
+    }
+
+    public RaftHandle handle() {
+        return handle;
     }
 
     @Override
@@ -71,7 +76,7 @@ final class JGroupsRaftAdapter implements ProductAdapter {
         return String.valueOf((char) ('A' + member));
     }
 
-    private static String stack(MemberLocation location) {
+    private static String stack(MemberLocation location) throws IOException, InterruptedException {
         return """
                 <config xmlns="urn:org:jgroups">
                 %s%s

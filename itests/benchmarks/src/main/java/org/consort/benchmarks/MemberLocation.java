@@ -18,7 +18,7 @@ import org.consort.processes.HostNetwork;
  * @param options the command-line options
  * @param isolated whether each member has its own {@link HostNetwork network namespace}
  */
-record MemberLocation(int index, int members, int basePort, Path folder, Options options, boolean isolated) {
+public record MemberLocation(int index, int members, int basePort, Path folder, Options options, boolean isolated) {
 
     /** The number of ports reserved for each member. */
     static final int PORTS = 10;
@@ -60,7 +60,7 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
      * Waits until the previous member has called {@code passTurn}. Members start one at a time for products that merge
      * slowly if all members start at once.
      */
-    void awaitTurn() {
+    public void awaitTurn() {
         if (index > 0) {
             await("member " + (index - 1) + " to join", () -> Files.exists(turn(index - 1)));
         }
@@ -70,12 +70,12 @@ record MemberLocation(int index, int members, int basePort, Path folder, Options
      * Waits until a start-up condition holds. All members may be polling at the same time, so the polling interval
      * grows with the size of the group.
      */
-    void await(String what, Callable<Boolean> condition) {
+    public void await(String what, Callable<Boolean> condition) {
         Await.until(Duration.ofSeconds(120), Duration.ofMillis(4L * members), what, condition);
     }
 
     /** Lets the next member start, by creating the file that it waits for. */
-    void passTurn() throws IOException {
+    public void passTurn() throws IOException {
         Files.createFile(turn(index));
     }
 

@@ -31,7 +31,7 @@ import org.consort.processes.Program;
  *   <li>{@code PAUSES} returns the pauses that the product itself reports.
  * </ul>
  */
-final class MemberProcesses implements AutoCloseable {
+public final class MemberProcesses implements AutoCloseable {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(8);
@@ -104,7 +104,8 @@ final class MemberProcesses implements AutoCloseable {
                 .errorsTo(Files.writeString(errors.toPath(), ""));
     }
 
-    private static List<String> withCommonFlags(List<String> ownFlags) {
+    /** Returns the given JVM flags, followed by those that all measured products need. */
+    public static List<String> withCommonFlags(List<String> ownFlags) {
         List<String> flags = new ArrayList<>(ownFlags);
         flags.addAll(List.of(
                 "-Djava.net.preferIPv4Stack=true",

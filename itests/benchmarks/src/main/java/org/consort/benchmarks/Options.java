@@ -10,14 +10,14 @@ import java.util.Map;
  *
  * @param words the values by key, in command-line order
  */
-record Options(Map<String, String> words) {
+public record Options(Map<String, String> words) {
 
     /**
      * Parses arguments.
      *
      * @throws IllegalArgumentException if an argument has no {@code =}
      */
-    static Options of(Collection<String> arguments) {
+    public static Options of(Collection<String> arguments) {
         Map<String, String> words = new LinkedHashMap<>();
         for (String argument : arguments) {
             int at = argument.indexOf('=');
@@ -34,7 +34,7 @@ record Options(Map<String, String> words) {
      *
      * @throws IllegalArgumentException if an option has any other key
      */
-    Options only(String... keys) {
+    public Options only(String... keys) {
         for (String key : words.keySet()) {
             if (!List.of(keys).contains(key)) {
                 throw new IllegalArgumentException(
@@ -44,7 +44,7 @@ record Options(Map<String, String> words) {
         return this;
     }
 
-    String text(String key, String whenAbsent) {
+    public String text(String key, String whenAbsent) {
         return words.getOrDefault(key, whenAbsent);
     }
 
@@ -59,6 +59,25 @@ record Options(Map<String, String> words) {
         } catch (NumberFormatException e) {
             throw new IllegalArgumentException(key + "=" + text + ": a number is needed", e);
         }
+    }
+
+    /** Returns the option's value as a number within the given limits, or the default if the option is absent. */
+    public int number(String key, int whenAbsent, int least, int most) {
+        long value = number(key, whenAbsent);
+        if (value < least || value > most) {
+            throw new IllegalArgumentException(
+                    key + "=" + words.get(key) + ": a number between " + least + " and " + most + " is needed");
+        }
+        return (int) value;
+    }
+
+    /** Returns true if the option is {@code yes}, and false if it is {@code no} or absent. */
+    public boolean isSet(String key) {
+        String text = text(key, "no");
+        if (!text.matches("yes|no")) {
+            throw new IllegalArgumentException(key + "=" + text + ": yes or no is needed");
+        }
+        return text.equals("yes");
     }
 
     List<String> toArguments() {

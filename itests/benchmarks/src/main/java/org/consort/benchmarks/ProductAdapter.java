@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The driver's interface to one member of any product under test. Created by a {@link Factory}. */
-interface ProductAdapter extends AutoCloseable {
+public interface ProductAdapter extends AutoCloseable {
 
     /**
      * Multicasts a message to all members, including this one. May block for flow control.

@@ -5,12 +5,12 @@ import java.util.Locale;
 import java.util.Map;
 
 /** Builds one line of {@code key=value} pairs. */
-final class ResultLine {
+public final class ResultLine {
 
     private final Map<String, String> words = new LinkedHashMap<>();
 
     /** Parses a line, ignoring words without {@code =}. */
-    static ResultLine parse(String text) {
+    public static ResultLine parse(String text) {
         ResultLine line = new ResultLine();
         for (String word : text.trim().split(" ")) {
             int at = word.indexOf('=');
@@ -48,7 +48,7 @@ final class ResultLine {
         return Long.parseLong(text(key));
     }
 
-    double number(String key) {
+    public double number(String key) {
         return Double.parseDouble(text(key));
     }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param data the products' files; deleted after the run
  * @param logs the members' standard error
  */
-record RunFolders(Path data, Path logs) {
+public record RunFolders(Path data, Path logs) {
 
     private static final Path MEMORY = Path.of("/dev/shm");
     private static final int FIRST_PORT = 20_000;
@@ -31,7 +31,7 @@ record RunFolders(Path data, Path logs) {
      * @param disk if {@code bench.data} is not set, whether to use the temporary directory even where a memory file
      *     system exists
      */
-    static RunFolders configured(boolean disk) {
+    public static RunFolders configured(boolean disk) {
         Path temporary = Path.of(System.getProperty("java.io.tmpdir"));
         Path base = Files.isDirectory(MEMORY) && !disk ? MEMORY : temporary;
         // Use a random name: some runs execute as root, so another user must not be able to create the directory first.
@@ -42,9 +42,17 @@ record RunFolders(Path data, Path logs) {
         return new RunFolders(Path.of(data).resolve(name), Path.of(logs));
     }
 
-    void create() throws IOException {
+    public void create() throws IOException {
         Files.createDirectories(data);
         Files.createDirectories(logs);
+    }
+
+    /** When this JVM exits, kills the processes that it has started, and deletes the data folder. */
+    public void cleanUpAtExit() {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
+            ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly);
+            remove();
+        }));
     }
 
     /** Deletes the data folder if it exists. */
@@ -62,7 +70,7 @@ record RunFolders(Path data, Path logs) {
     }
 
     /** Finds a range of currently free ports that is large enough for all members, and returns its first port. */
-    static int freePorts(int members) {
+    public static int freePorts(int members) {
         Random random = new Random();
         for (int tries = 0; tries < BLOCKS; tries++) {
             int base = FIRST_PORT + random.nextInt(BLOCKS) * BLOCK;

@@ -168,8 +168,7 @@ final class SilenceWork {
     }
 
     private static String median(List<Double> millis) {
-        List<Double> sorted = millis.stream().sorted().toList();
-        return format((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
+        return format(Median.of(millis));
     }
 
     private static String each(List<Double> millis) {

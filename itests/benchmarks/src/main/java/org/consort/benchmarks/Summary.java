@@ -133,7 +133,7 @@ final class Summary {
             ResultLine line = new ResultLine().add("runs", runs);
             values.forEach((key, all) -> {
                 List<Double> sorted = all.stream().sorted().toList();
-                String middle = format((sorted.get((sorted.size() - 1) / 2) + sorted.get(sorted.size() / 2)) / 2);
+                String middle = format(Median.of(all));
                 String range = format(sorted.get(0)) + ".." + format(sorted.get(sorted.size() - 1));
                 line.add(key, middle + "[" + range + "]");
             });

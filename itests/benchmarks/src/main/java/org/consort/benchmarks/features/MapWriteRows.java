@@ -1,0 +1,176 @@
+package org.consort.benchmarks.features;
+
+import com.hazelcast.map.IMap;
+import java.io.Serializable;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import org.consort.objects.DistributedMap;
+import org.consort.processes.Await;
+
+/** Writes to a distributed map. */
+final class MapWriteRows {
+
+    private static final Duration TIME_TO_LIVE = Duration.ofMinutes(1);
+
+    // Hazelcast sends a serializable function to the owner of the entry, which saves it a round trip.
+    private static final BiFunction<Long, Long, Long> SUM = (BiFunction<Long, Long, Long> & Serializable) Long::sum;
+    private static final BiFunction<Integer, Long, Long> INCREMENT =
+            (BiFunction<Integer, Long, Long> & Serializable) (key, value) -> value + 1;
+
+    private final Sizes sizes;
+    private final RowList rows;
+
+    private MapWriteRows(RowList rows) {
+        this.sizes = rows.sizes();
+        this.rows = rows;
+    }
+
+    static void addTo(RowList rows) {
+        MapWriteRows writes = new MapWriteRows(rows);
+        writes.addSingleEntries();
+        writes.addManyEntries();
+    }
+
+    private void one(String feature, Input input, Maps.Use use) {
+        rows.one(feature, input, Maps.CONSORT.side(use), Maps.PARTITIONED.side(use));
+    }
+
+    private void manyAndOne(String feature, Input input, Maps.Use use) {
+        rows.manyAndOne(feature, input, Maps.CONSORT.side(use), Maps.PARTITIONED.side(use));
+    }
+
+    private void addSingleEntries() {
+        manyAndOne("map.put", Input.fixed("record"), MapWriteRows::putRecord);
+        manyAndOne("map.put", Input.bytes(sizes.smallBytes()), MapWriteRows::putBytes);
+        one("map.put", Input.bytes(sizes.largeBytes() / 10), MapWriteRows::putBytes);
+        manyAndOne("map.merge", Input.fixed("one hot key"), MapWriteRows::merge);
+        one("map.put+remove", Input.fixed("an otherwise empty map"), MapWriteRows::putAndRemove);
+        Side expiring = Side.consort(MapWriteRows::putExpiring);
+        Side hazelcast = Side.of("Hazelcast IMap", MapWriteRows::putExpiringIntoHazelcast);
+        rows.one("map.put", Input.fixed("with time to live"), expiring, hazelcast);
+        rows.one(
+                "map.put",
+                Input.untouched("with time to live, after %d expired", sizes.rows() * 3 / 10),
+                expiring,
+                hazelcast);
+        rows.one(
+                "map.listen",
+                Input.touched("a write to %d listeners", sizes.listeners()),
+                Side.consort(this::listen),
+                HazelcastPeer.listeners(sizes.smallBytes()));
+    }
+
+    private void addManyEntries() {
+        rows.one(
+                "map.putAsync",
+                Input.untouched("%d in flight", sizes.batch()),
+                Side.consort(this::putAsync),
+                Side.of("Hazelcast IMap", this::putAsyncIntoHazelcast));
+        one("map.putAll+clear", Input.touched("%d entries", sizes.rows() / 10), this::putAllAndClear);
+        one("map.replaceAll", Input.touched("%d entries", sizes.batch()), MapWriteRows::replaceAll);
+        rows.one(
+                "map.putAll+removeIf",
+                Input.touched("%d entries", sizes.batch()),
+                Side.consort(MapWriteRows::removeIf),
+                Side.of("Hazelcast IMap.removeAll", MapWriteRows::removeAllFromHazelcast));
+    }
+
+    private static Operation putRecord(Maps kind, Trial trial) throws Exception {
+        var maps = kind.create(trial, Order.class);
+        return (caller, round) -> maps.at(caller).put(Data.ownKey(caller, round), Order.numbered(round));
+    }
+
+    private static Operation putBytes(Maps kind, Trial trial) throws Exception {
+        var maps = kind.create(trial, byte[].class);
+        byte[] value = Data.bytes(trial.size());
+        return (caller, round) -> maps.at(caller).put(Data.ownKey(caller, round), value);
+    }
+
+    private static Operation merge(Maps kind, Trial trial) throws Exception {
+        var maps = kind.create(trial, Long.class);
+        return (caller, round) -> maps.at(caller).merge(0, 1L, SUM);
+    }
+
+    private static Operation putAndRemove(Maps kind, Trial trial) throws Exception {
+        var maps = kind.create(trial, Long.class);
+        return (caller, round) -> {
+            maps.at(caller).put(round, 0L);
+            maps.at(caller).remove(round);
+        };
+    }
+
+    private static Operation putExpiring(Trial trial) throws Exception {
+        DistributedMap<Integer, Long> map = Maps.consort(trial, Long.class).at(0);
+        Maps.put(map.withTimeToLive(Duration.ofSeconds(1)), trial.size(), key -> 0L);
+        Await.until("the expiry of all entries", map::isEmpty);
+        return (caller, round) -> map.put(trial.size() + Data.ownKey(caller, round), 0L, TIME_TO_LIVE);
+    }
+
+    /** Clears the map, because Hazelcast removes expired entries only gradually. */
+    private static Operation putExpiringIntoHazelcast(Trial trial) throws Exception {
+        IMap<Integer, Long> map = HazelcastPeer.<Long>map(trial).at(0);
+        Maps.put(map, trial.size(), key -> 0L);
+        map.clear();
+        return (caller, round) ->
+                map.put(trial.size() + Data.ownKey(caller, round), 0L, TIME_TO_LIVE.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    private Operation listen(Trial trial) throws Exception {
+        Members<DistributedMap<Integer, byte[]>> maps = Maps.consort(trial, byte[].class);
+        Arrivals events = new Arrivals(trial.size());
+        for (int i = 0; i < trial.size(); i++) {
+            trial.closeLater(maps.at(i).listen((key, value) -> events.arrive()));
+        }
+        byte[] value = Data.bytes(sizes.smallBytes());
+        return (caller, round) -> {
+            maps.at(caller).put(0, value);
+            events.await();
+        };
+    }
+
+    private Operation putAsync(Trial trial) throws Exception {
+        Members<DistributedMap<Integer, byte[]>> maps = Maps.consort(trial, byte[].class);
+        byte[] value = Data.bytes(sizes.smallBytes());
+        return Operation.burst(trial.size(), (caller, key) -> maps.at(caller).putAsync(key, value));
+    }
+
+    private Operation putAsyncIntoHazelcast(Trial trial) throws Exception {
+        Members<IMap<Integer, byte[]>> maps = HazelcastPeer.map(trial);
+        byte[] value = Data.bytes(sizes.smallBytes());
+        return Operation.burst(
+                trial.size(),
+                (caller, key) -> maps.at(caller).putAsync(key, value).toCompletableFuture());
+    }
+
+    private Operation putAllAndClear(Maps kind, Trial trial) throws Exception {
+        Map<Integer, byte[]> map = kind.create(trial, byte[].class).at(0);
+        byte[] value = Data.bytes(sizes.smallBytes());
+        return (caller, round) -> {
+            Maps.put(map, trial.size(), key -> value);
+            map.clear();
+        };
+    }
+
+    private static Operation replaceAll(Maps kind, Trial trial) throws Exception {
+        var maps = Maps.fill(kind.create(trial, Long.class), trial.size(), key -> 0L);
+        return (caller, round) -> maps.at(caller).replaceAll(INCREMENT);
+    }
+
+    private static Operation removeIf(Trial trial) throws Exception {
+        Map<Integer, Long> map = Maps.consort(trial, Long.class).at(0);
+        return (caller, round) -> {
+            Maps.put(map, trial.size(), key -> 0L);
+            map.values().removeIf(value -> value == 0);
+        };
+    }
+
+    private static Operation removeAllFromHazelcast(Trial trial) throws Exception {
+        IMap<Integer, Long> map = HazelcastPeer.<Long>map(trial).at(0);
+        return (caller, round) -> {
+            Maps.put(map, trial.size(), key -> 0L);
+            map.removeAll(entry -> entry.getValue() == 0);
+        };
+    }
+}
