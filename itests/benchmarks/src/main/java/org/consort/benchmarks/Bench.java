@@ -15,7 +15,7 @@ public final class Bench {
     private static final String USAGE = """
             PEER WORK SIZE [N] [k=v...]     one run; PEER: consort consort-quorum consort-ratis consort-api ring jgroups-tcp jgroups-tcp-seq2 jgroups-raft zookeeper etcd hazelcast
                                             WORK: all one lat fail pause cut switch put cas lock handover read
-            idle PEER [k=v...]              PEER: consort jgroups consort-etcd etcd
+            idle PEER [k=v...]              PEER: consort jgroups hazelcast consort-etcd etcd
             compare [NAME|JAR...] [k=v...]  protocols beside ring and quorum; keys: members seed processes warm meas jvm out
             features [PATTERN...] [k=v...]  every feature beside a peer or a baseline
             summary < LINES                 medians

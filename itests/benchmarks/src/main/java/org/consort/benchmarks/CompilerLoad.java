@@ -16,9 +16,6 @@ import java.util.Map;
  */
 public record CompilerLoad(Map<Path, Long> nanosByThread) {
 
-    /** Linux reports processor time in hundredths of a second. */
-    private static final long TICK_NANOS = 10_000_000;
-
     /** Reads the compiler threads of these processes. The result is empty on other systems than Linux. */
     public static CompilerLoad now(List<ProcessHandle> processes) {
         Map<Path, Long> nanos = new HashMap<>();
@@ -36,9 +33,7 @@ public record CompilerLoad(Map<Path, Long> nanosByThread) {
         try {
             String stat = Files.readString(thread.resolve("stat"));
             if (stat.contains(" CompilerThre")) {
-                // After the thread's name, the user time and the system time are the 12th and 13th fields.
-                String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
-                into.put(thread, (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_NANOS);
+                into.put(thread, CpuLoad.statNanos(stat, CpuLoad.OWN_TIMES));
             }
         } catch (IOException threadEnded) {
             // A thread that has ended uses no more processor time.

@@ -14,6 +14,15 @@ import java.util.List;
 public record CpuLoad(
         boolean known, long user, long system, long irq, long idle, long steal, long oursNanos, long driverNanos) {
 
+    /** In the file {@code stat} of a process or thread, the index of its user time among the fields after its name. */
+    static final int OWN_TIMES = 11;
+
+    /** The index of the user time of a process's children that have ended. */
+    private static final int CHILDREN_TIMES = 13;
+
+    /** Linux reports processor time in hundredths of a second. */
+    private static final long TICK_NANOS = 10_000_000;
+
     private static final Path STAT = Path.of("/proc/stat");
 
     public static CpuLoad now(List<ProcessHandle> ours) throws IOException {
@@ -30,6 +39,17 @@ public record CpuLoad(
         // The columns of /proc/stat are user, nice, system, idle, iowait, irq, softirq and steal.
         return new CpuLoad(
                 true, ticks[0] + ticks[1], ticks[2], ticks[5] + ticks[6], ticks[3] + ticks[4], ticks[7], nanos, driver);
+    }
+
+    /** Returns the processor time of the child processes of this JVM that have ended. Linux only. */
+    public static long endedChildrenNanos() throws IOException {
+        return statNanos(Files.readString(Path.of("/proc/self/stat")), CHILDREN_TIMES);
+    }
+
+    /** Returns the sum of the user time at this index of a {@code stat} file, and the system time that follows it. */
+    static long statNanos(String stat, int index) {
+        String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+        return (Long.parseLong(fields[index]) + Long.parseLong(fields[index + 1])) * TICK_NANOS;
     }
 
     /** Returns the average number of cores that the processes have used since the earlier sample. */

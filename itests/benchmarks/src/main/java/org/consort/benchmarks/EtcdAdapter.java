@@ -20,7 +20,7 @@ import org.consort.processes.Await;
  * cluster as a child process, which dies with the member, and is a client of that server. The adapter supports the map
  * workloads but not messages. The program {@code etcd} must be installed.
  */
-final class EtcdAdapter implements ProductAdapter {
+public final class EtcdAdapter implements ProductAdapter {
 
     private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
     static final int CLIENTS = 0;
@@ -39,11 +39,15 @@ final class EtcdAdapter implements ProductAdapter {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        channel = NettyChannelBuilder.forAddress(
-                        "127.0.0.1", location.port(CLIENTS), InsecureChannelCredentials.create())
+        channel = connect(location.port(CLIENTS));
+        Await.until(STARTUP_TIMEOUT, "a server with a leader", () -> leader() != 0);
+    }
+
+    /** Returns a channel to the server that has this client port on loopback. */
+    public static ManagedChannel connect(int port) {
+        return NettyChannelBuilder.forAddress("127.0.0.1", port, InsecureChannelCredentials.create())
                 .maxInboundMessageSize(ROWS_LIMIT_BYTES)
                 .build();
-        Await.until(STARTUP_TIMEOUT, "a server with a leader", () -> leader() != 0);
     }
 
     static List<String> command(MemberLocation location) {
@@ -68,7 +72,7 @@ final class EtcdAdapter implements ProductAdapter {
                 "--log-level=error");
     }
 
-    private UnknownFieldSet status() {
+    private static UnknownFieldSet status(ManagedChannel channel) {
         return ClientCalls.blockingUnaryCall(
                 channel,
                 EtcdMap.method("etcdserverpb.Maintenance/Status"),
@@ -81,7 +85,7 @@ final class EtcdAdapter implements ProductAdapter {
             throw new IllegalStateException("etcd ended with " + server.exitValue() + ", see this member's log");
         }
         try {
-            return EtcdMap.number(status(), LEADER);
+            return EtcdMap.number(status(channel), LEADER);
         } catch (StatusRuntimeException e) {
             return 0;
         }
@@ -99,7 +103,12 @@ final class EtcdAdapter implements ProductAdapter {
 
     @Override
     public boolean isLeader() {
-        UnknownFieldSet status = status();
+        return isLeader(channel);
+    }
+
+    /** Returns true if the server at the other end of the channel is the leader. */
+    public static boolean isLeader(ManagedChannel channel) {
+        UnknownFieldSet status = status(channel);
         return EtcdMap.number(status, LEADER) == EtcdMap.number(EtcdMap.message(status, HEADER), MEMBER_ID);
     }
 

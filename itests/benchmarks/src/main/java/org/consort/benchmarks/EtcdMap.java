@@ -3,7 +3,6 @@ package org.consort.benchmarks;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
-import com.google.protobuf.UnknownFieldSet.Field;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -17,19 +16,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
-/**
- * A map stored in etcd, accessed through etcd's gRPC interface. Only two kinds of request are needed, so they are built
- * field by field instead of with generated code.
- */
-final class EtcdMap implements ReplicatedMap {
+/** A map stored in etcd, accessed through etcd's gRPC interface. */
+public final class EtcdMap implements ReplicatedMap {
 
     private static final String KEYS = "bench/";
-    private static final String BEHIND_KEYS = "bench0";
-    // Field numbers of the put and range requests, their responses, and a row.
+    // Field numbers of the put and range responses, and a row.
     private static final int KEY = 1;
-    private static final int VALUE = 2;
-    private static final int RANGE_END = 2;
-    private static final int FROM_THIS_SERVER = 7;
     private static final int HEADER = 1;
     private static final int HEADER_REVISION = 3;
     private static final int ROWS = 2;
@@ -46,7 +38,7 @@ final class EtcdMap implements ReplicatedMap {
     }
 
     /** Returns the descriptor of the unary gRPC method with this name. */
-    static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> method(String name) {
+    public static MethodDescriptor<UnknownFieldSet, UnknownFieldSet> method(String name) {
         return MethodDescriptor.<UnknownFieldSet, UnknownFieldSet>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)
                 .setFullMethodName(name)
@@ -75,16 +67,9 @@ final class EtcdMap implements ReplicatedMap {
         }
     }
 
-    private static Field bytes(ByteString value) {
-        return Field.newBuilder().addLengthDelimited(value).build();
-    }
-
     @Override
     public Request put(int key, byte[] value) {
-        UnknownFieldSet request = UnknownFieldSet.newBuilder()
-                .addField(KEY, bytes(ByteString.copyFromUtf8(KEYS + key)))
-                .addField(VALUE, bytes(ByteString.copyFrom(value)))
-                .build();
+        UnknownFieldSet request = EtcdRequests.put(KEYS + key, value);
         CompletableFuture<Long> done = new CompletableFuture<>();
         ClientCalls.asyncUnaryCall(channel.newCall(PUT, CallOptions.DEFAULT), request, new StreamObserver<>() {
             @Override
@@ -112,11 +97,7 @@ final class EtcdMap implements ReplicatedMap {
 
     @Override
     public SortedMap<Integer, Row> rows() {
-        UnknownFieldSet request = UnknownFieldSet.newBuilder()
-                .addField(KEY, bytes(ByteString.copyFromUtf8(KEYS)))
-                .addField(RANGE_END, bytes(ByteString.copyFromUtf8(BEHIND_KEYS)))
-                .addField(FROM_THIS_SERVER, Field.newBuilder().addVarint(1).build())
-                .build();
+        UnknownFieldSet request = EtcdRequests.fromThisServer(EtcdRequests.prefix(KEYS));
         UnknownFieldSet answer = ClientCalls.blockingUnaryCall(channel, RANGE, CallOptions.DEFAULT, request);
         SortedMap<Integer, Row> rows = new TreeMap<>();
         for (ByteString each : answer.getField(ROWS).getLengthDelimitedList()) {

@@ -1,5 +1,8 @@
 package org.consort.benchmarks;
 
+import com.hazelcast.core.Hazelcast;
+import com.hazelcast.core.HazelcastInstance;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.consort.Group;
@@ -30,10 +33,10 @@ final class IdleMember {
         int index = Integer.parseInt(arguments[1]);
         int port = Integer.parseInt(arguments[2]);
         int groups = Integer.parseInt(arguments[3]);
-        if (arguments[0].equals("jgroups")) {
-            OfJGroups.join(index, port, groups);
-        } else {
-            OfConsort.join(index, port, groups);
+        switch (arguments[0]) {
+            case "jgroups" -> OfJGroups.join(index, port, groups);
+            case "hazelcast" -> OfHazelcast.join(index, port, groups);
+            default -> OfConsort.join(index, port, groups);
         }
         System.out.println("JOINED");
         System.in.readAllBytes();
@@ -64,6 +67,18 @@ final class IdleMember {
             for (Group group : groups) {
                 expectMembers(index + 1, group.joined().get().size());
             }
+        }
+    }
+
+    /** Joins a cluster of Hazelcast, which has no separate groups. */
+    private static final class OfHazelcast {
+        static void join(int index, int port, int count) {
+            if (count != 1) {
+                throw new IllegalArgumentException("Hazelcast is measured with one group only");
+            }
+            MemberLocation location = new MemberLocation(index, 2, port, Path.of(""), Options.of(List.of()), false);
+            HazelcastInstance member = Hazelcast.newHazelcastInstance(HazelcastAdapter.config(location));
+            expectMembers(index + 1, member.getCluster().getMembers().size());
         }
     }
 

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import org.consort.processes.Program;
 
 /** Creates home directories for containers that run the shipped distribution. */
-final class NodeHomes {
+public final class NodeHomes {
 
     /** The offset of the API's port from the group's port, as {@code consort create} sets it. */
     static final int HTTP_OFFSET = 80;
@@ -14,7 +14,7 @@ final class NodeHomes {
     private NodeHomes() {}
 
     /** Returns the path of the script {@code bin/consort} in the built distribution. */
-    static Path script() throws IOException {
+    public static Path script() throws IOException {
         Path distribution = Path.of(System.getProperty("bench.distribution", ""));
         if (!Files.isExecutable(distribution.resolve("bin/consort"))) {
             throw new IOException("no distribution in '" + distribution

@@ -47,6 +47,11 @@ public record RunFolders(Path data, Path logs) {
         Files.createDirectories(logs);
     }
 
+    /** Returns an empty file for the output of a product's member. */
+    Path newLog(String product, int index) throws IOException {
+        return Files.writeString(logs.resolve(product + "-" + index + ".err"), "");
+    }
+
     /** When this JVM exits, kills the processes that it has started, and deletes the data folder. */
     public void cleanUpAtExit() {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {

@@ -31,6 +31,8 @@ final class Catalog {
         catalog.add(CoordinationRows::addTo);
         catalog.add(QueueRows::addTo);
         catalog.add(TopicRows::addTo);
+        catalog.add(Catalog::addServers);
+        catalog.add(ProcessRows::addTo);
         return List.copyOf(catalog.sections);
     }
 
@@ -44,6 +46,15 @@ final class Catalog {
         // On loopback, Aeron would use larger datagrams than it does between machines.
         add(rows -> MessageRows.besideSequencer("ordered.aeron-1408", rows), "transport=aeron", "aeron.mtu.bytes=1408");
         add(rows -> MessageRows.besideSequencer("ordered.five", rows), "members=5");
+    }
+
+    /** These rows share one section, because the servers take long to start. */
+    private static void addServers(RowList rows) {
+        GrpcRows grpc = new GrpcRows(rows);
+        grpc.addSmall();
+        HttpRows.addTo(rows);
+        CommandRows.addTo(rows);
+        grpc.addLarge();
     }
 
     /** Adds a section. Its stack is that of the run, except for the given options. */

@@ -57,7 +57,8 @@ final class ConsortGroup {
                 .withSize(Data.TINY_BYTES);
     }
 
-    private static Operation submit(Trial trial, int count) throws Exception {
+    /** Returns an operation that submits this many messages of the trial's size, and waits for each. */
+    static Operation submit(Trial trial, int count) throws Exception {
         Members<Group> groups = of(trial);
         byte[] message = Data.bytes(trial.size());
         return (caller, round) -> {

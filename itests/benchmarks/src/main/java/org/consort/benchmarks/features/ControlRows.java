@@ -23,7 +23,11 @@ final class ControlRows {
         Side twoPhases = RpcPeer.toAll(rows.stack(), 2, Data::bytes);
         rows.manyAndOne("control.change", Input.touched("%d B, one resource", small), change(VOTING), twoPhases);
         rows.many("control.change", Input.touched("%d B, own resources", small), change(new OwnResources()), twoPhases);
-        rows.one("control.change", Input.bytes(rows.sizes().largeBytes()), change(VOTING), ConsortGroup.message());
+        rows.one(
+                "control.change",
+                Input.bytes(rows.sizes().largeBytes()).nearLimit(),
+                change(VOTING),
+                ConsortGroup.message());
         rows.manyAndOne("control.inline", Input.bytes(small), change(INLINE), ConsortGroup.message());
     }
 

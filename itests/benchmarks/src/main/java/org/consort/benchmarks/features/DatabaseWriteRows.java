@@ -15,6 +15,9 @@ import org.consort.database.WatchListener;
 /** Writes, transactions, locks and watches of the database. */
 final class DatabaseWriteRows {
 
+    /** By default, a group has at most 16,384 locks. */
+    private static final int MOST_LOCKS = 10_000;
+
     private final Sizes sizes;
 
     private DatabaseWriteRows(Sizes sizes) {
@@ -30,12 +33,13 @@ final class DatabaseWriteRows {
         rows.manyAndOne("db.put", Input.bytes(small), Side.consort(DatabaseWriteRows::put), ConsortGroup.message());
         rows.one(
                 "db.put",
-                Input.bytes(sizes.largeBytes()),
+                Input.bytes(sizes.largeBytes()).nearLimit(),
                 Side.consort(DatabaseWriteRows::overwrite),
                 ConsortGroup.message());
         rows.one(
                 "db.put",
-                Input.untouched("beside %d locks and watches", sizes.rows() / 10),
+                Input.untouched("beside %d locks and watches", Math.min(MOST_LOCKS, sizes.rows() / 10))
+                        .nearLimit(),
                 Side.consort(this::putBesideLocksAndWatches),
                 ConsortGroup.message().withSize(small));
         rows.manyAndOne(

@@ -1,9 +1,9 @@
 package org.consort.benchmarks.features;
 
 import java.nio.ByteBuffer;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consort.Group;
@@ -22,6 +22,9 @@ final class EquilibriumRows {
     /** The approximate size of a name and its value in a max-map. */
     private static final int ENTRY_BYTES = 20;
 
+    /** By default, the value of an agreement has at most 64 KiB. */
+    private static final int MOST_NAMES = 3000;
+
     private EquilibriumRows() {}
 
     static void addTo(RowList rows) {
@@ -30,24 +33,29 @@ final class EquilibriumRows {
         Side fromAll = Side.of("an ordered message from each member", EquilibriumRows::messageFromEachMember);
         rows.one("equilibrium.freeze", Input.fixed("Average, all propose"), freeze(new Average(TOLERANCE)), fromAll);
         rows.one("equilibrium.freeze", Input.fixed("Midpoint, all propose"), freeze(new Midpoint(TOLERANCE)), fromAll);
-        for (int names : List.of(3, 3 * rows.sizes().batch())) {
-            Input oneName = Input.untouched("1 name of a MaxMap of %d", names);
-            rows.one("equilibrium.propose", oneName, Side.consort(EquilibriumRows::proposeName), message);
-            rows.one(
-                    "equilibrium.status",
-                    oneName,
-                    Side.consort(EquilibriumRows::status),
-                    Side.of("Map.copyOf", EquilibriumRows::copy));
-            rows.one(
-                    "equilibrium.freeze",
-                    Input.touched("MaxMap of %d", names),
-                    Side.consort(EquilibriumRows::freezeNames),
-                    new Side(
-                            "ordered message of its size",
-                            trial -> ConsortGroup.message()
-                                    .setup()
-                                    .prepare(trial.withSize(ENTRY_BYTES * trial.size()))));
-        }
+        addMaxMap(rows, Function.identity(), 3);
+        addMaxMap(rows, Input::nearLimit, Math.min(MOST_NAMES, 3 * rows.sizes().batch()));
+    }
+
+    private static void addMaxMap(RowList rows, Function<Input, Input> limit, int names) {
+        Input oneName = limit.apply(Input.untouched("1 name of a MaxMap of %d", names));
+        rows.one(
+                "equilibrium.propose",
+                oneName,
+                Side.consort(EquilibriumRows::proposeName),
+                ConsortGroup.tinyMessages(1));
+        rows.one(
+                "equilibrium.status",
+                oneName,
+                Side.consort(EquilibriumRows::status),
+                Side.of("Map.copyOf", EquilibriumRows::copy));
+        rows.one(
+                "equilibrium.freeze",
+                limit.apply(Input.touched("MaxMap of %d", names)),
+                Side.consort(EquilibriumRows::freezeNames),
+                Side.of(
+                        "ordered message of its size",
+                        trial -> ConsortGroup.submit(trial.withSize(ENTRY_BYTES * trial.size()), 1)));
     }
 
     private static <T> Members<Agreement<T>> agreement(Trial trial, AgreementKind<T> kind) throws Exception {

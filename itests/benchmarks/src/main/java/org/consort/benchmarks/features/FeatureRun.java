@@ -45,10 +45,9 @@ final class FeatureRun {
         if (!plan.showsGrowth()) {
             return FeatureTable.line(row, usual);
         }
-        Optional<Comparison> grown = row.input().hasSize()
-                ? Optional.of(compare(row, Input.GROWTH * row.input().size(), testbed))
-                : Optional.empty();
-        return FeatureTable.line(row, usual, grown);
+        Optional<Comparison> second =
+                row.input().hasSize() ? Optional.of(compare(row, row.input().secondSize(), testbed)) : Optional.empty();
+        return FeatureTable.line(row, usual, second);
     }
 
     private Comparison compare(Row row, int size, Testbed testbed) {

@@ -43,10 +43,10 @@ final class FeatureTable {
         return join(cells(row, usual));
     }
 
-    /** Returns a line with the columns for growth. {@code grown} is empty if the row has no size. */
-    static String line(Row row, Comparison usual, Optional<Comparison> grown) {
+    /** Returns a line with the columns for growth. {@code second} is empty if the row has no size. */
+    static String line(Row row, Comparison usual, Optional<Comparison> second) {
         List<String> cells = new ArrayList<>(cells(row, usual));
-        cells.addAll(grown.map(larger -> growthCells(row.input().workGrowth(), usual, larger))
+        cells.addAll(second.map(repeated -> growthCells(row.input(), usual, repeated))
                 .orElse(List.of("no size", NONE, NONE)));
         return join(cells);
     }
@@ -67,18 +67,18 @@ final class FeatureTable {
                 compilerPercent(consort) + ", " + compilerPercent(other));
     }
 
-    private static List<String> growthCells(int work, Comparison usual, Comparison grown) {
-        double consort = growth(usual.consort(), grown.consort());
+    private static List<String> growthCells(Input input, Comparison usual, Comparison second) {
+        double consort = growth(input, usual.consort(), second.consort());
+        boolean isExcessive = consort > TOLERANCE * input.workGrowth();
         return List.of(
-                String.valueOf(work),
-                grown.consort()
-                        .problem()
-                        .orElse(consort > TOLERANCE * work ? "**" + number(consort) + "**" : number(consort)),
-                grown.other().problem().orElse(number(growth(usual.other(), grown.other()))));
+                input.workGrowth() + (input.isNearLimit() ? ", from a tenth" : ""),
+                second.consort().problem().orElse(isExcessive ? "**" + number(consort) + "**" : number(consort)),
+                second.other().problem().orElse(number(growth(input, usual.other(), second.other()))));
     }
 
-    private static double growth(Series usual, Series grown) {
-        return grown.median(Sample::cost) / usual.median(Sample::cost);
+    private static double growth(Input input, Series usual, Series second) {
+        double factor = second.median(Sample::cost) / usual.median(Sample::cost);
+        return input.isNearLimit() ? 1 / factor : factor;
     }
 
     private static String result(Series series) {

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** One object for each member of a group. The leader's is the first, if the product has a leader. */
@@ -14,6 +15,11 @@ record Members<T>(List<T> all) {
 
     Members {
         all = List.copyOf(all);
+    }
+
+    /** Returns the numbers of this many members. */
+    static Members<Integer> numbers(int count) {
+        return new Members<>(IntStream.range(0, count).boxed().toList());
     }
 
     /** Returns the index of a caller's member. Callers are spread evenly, and a single caller is not at the leader. */

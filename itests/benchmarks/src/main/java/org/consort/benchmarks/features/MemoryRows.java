@@ -52,7 +52,11 @@ final class MemoryRows {
 
     private static void plainWrites(RowList rows) {
         int large = rows.sizes().largeBytes();
-        rows.one("memory.setRelease", Input.bytes(large), Side.consort(MemoryRows::setRelease), ConsortGroup.message());
+        rows.one(
+                "memory.setRelease",
+                Input.bytes(large).nearLimit(),
+                Side.consort(MemoryRows::setRelease),
+                ConsortGroup.message());
         for (int gapBytes : List.of(Long.BYTES, 512)) {
             rows.one(
                     "memory.setLong+release",

@@ -1,6 +1,6 @@
 package org.consort.benchmarks.features;
 
-/** An application's value. Hazelcast would use Java serialization instead of its compact format if it were allowed. */
+/** An application's value. It is not {@code Serializable}, so that Hazelcast uses its faster compact format. */
 public record Order(long id, String item, int quantity, double price) {
 
     static Order numbered(int number) {

@@ -2,6 +2,7 @@ package org.consort.benchmarks.features;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.consort.benchmarks.CompilerLoad;
 import org.consort.benchmarks.CpuLoad;
 
@@ -10,6 +11,11 @@ record ProcessorTime(long nanos, CompilerLoad compiler) {
 
     static ProcessorTime of(List<ProcessHandle> processes) throws IOException {
         return new ProcessorTime(CpuLoad.now(processes).oursNanos(), CompilerLoad.now(processes));
+    }
+
+    /** Returns the processor time of the child processes of this JVM that have ended. Linux only. */
+    static ProcessorTime ofEndedChildren() throws IOException {
+        return new ProcessorTime(CpuLoad.endedChildrenNanos(), new CompilerLoad(Map.of()));
     }
 
     /** Returns a sample of the operations that were executed since the earlier reading. */

@@ -3,9 +3,6 @@ package org.consort.benchmarks.features;
 import com.hazelcast.collection.IQueue;
 import com.hazelcast.core.HazelcastInstance;
 import java.util.Collections;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import org.consort.objects.WorkQueue;
 
 /** Work queues. Each item is taken at another member than the one that added it. */
@@ -38,10 +35,7 @@ final class QueueRows {
         Members<WorkQueue<byte[]>> queues =
                 ConsortGroup.object(trial, (group, name) -> WorkQueue.of(group, name, byte[].class));
         trial.closeLater(queues.first()::delete);
-        Callable<Object> add = Executors.callable(() -> queues.first().add(item));
-        for (Future<Object> added : trial.threads(FILLING_THREADS).invokeAll(Collections.nCopies(trial.size(), add))) {
-            added.get();
-        }
+        trial.inParallel(FILLING_THREADS, trial.size(), number -> queues.first().add(item));
         return queues;
     }
 

@@ -14,7 +14,8 @@ import org.consort.memory.Session;
  */
 record SharedRegion(List<Session> sessions, List<Region> regions) {
 
-    private static final int FILL_BYTES = 1 << 20;
+    /** How much is written at once, because a session limits its unreleased writes. */
+    static final int FILL_BYTES = 1 << 20;
 
     static SharedRegion create(Trial trial, int bytes) throws Exception {
         Members<Memory> memories = ConsortGroup.model(trial, Memory.class);

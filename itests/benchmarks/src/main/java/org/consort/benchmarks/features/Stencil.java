@@ -1,6 +1,5 @@
 package org.consort.benchmarks.features;
 
-import java.util.stream.IntStream;
 import org.consort.collectives.Communicator;
 import org.consort.memory.Region;
 
@@ -12,18 +11,17 @@ final class Stencil {
 
     private Stencil() {}
 
-    private static Members<Integer> parts(int count) {
-        return new Members<>(IntStream.range(0, count).boxed().toList());
-    }
-
     /** The region holds two rods. Each step reads one of them, and writes the other. */
     static Operation inSharedMemory(Trial trial) throws Exception {
-        Members<Integer> parts = parts(trial.testbed().stack().members());
+        Members<Integer> parts = Members.numbers(trial.testbed().stack().members());
         int cells = trial.size() / parts.size();
         int rodBytes = (parts.size() * cells + 2) * Double.BYTES;
         SharedRegion shared = SharedRegion.create(trial, 2 * rodBytes);
         for (long at = 0; at < 2L * rodBytes; at += Double.BYTES) {
             shared.of(0).setDouble(at, (double) at);
+            if (at % SharedRegion.FILL_BYTES == 0) {
+                shared.sessions().get(0).release().join();
+            }
         }
         shared.sessions().get(0).release().join();
         String barrier = trial.newName();

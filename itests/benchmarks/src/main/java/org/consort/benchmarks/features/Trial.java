@@ -1,7 +1,12 @@
 package org.consort.benchmarks.features;
 
+import java.util.List;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.consort.internal.Daemons;
 
 /** The context in which both sides of a row are set up at one size. Closing it removes what they have created. */
@@ -53,6 +58,17 @@ final class Trial implements AutoCloseable {
         ExecutorService threads = Executors.newFixedThreadPool(count, task -> Daemons.create(task, "caller"));
         closeLater(threads::shutdownNow);
         return threads;
+    }
+
+    /** Runs the tasks with the numbers below the count on several threads, and waits for them. */
+    void inParallel(int threads, int count, IntConsumer task) throws InterruptedException, ExecutionException {
+        ExecutorService pool = threads(threads);
+        List<? extends Future<?>> tasks = IntStream.range(0, count)
+                .mapToObj(number -> pool.submit(() -> task.accept(number)))
+                .toList();
+        for (Future<?> each : tasks) {
+            each.get();
+        }
     }
 
     /** Keeps a result, so that the JIT compiler can't remove the code that computes it. */

@@ -98,10 +98,15 @@ class FeatureRunTest {
                 List.of("growth=yes"),
                 row(Input.touched("%d", 5), linear, constant),
                 row(Input.untouched("%d", 5), linear, constant),
+                row(Input.bytes(50).nearLimit(), linear, growing(size -> Math.max(size, 25))),
                 row(Input.fixed("none"), constant, constant));
 
         assertEquals(
-                List.of(List.of("10", "10.0", "1.0"), List.of("1", "**10.0**", "1.0"), List.of("no size", "-", "-")),
+                List.of(
+                        List.of("10", "10.0", "1.0"),
+                        List.of("1", "**10.0**", "1.0"),
+                        List.of("10, from a tenth", "10.0", "2.0"),
+                        List.of("no size", "-", "-")),
                 lines.stream().map(line -> line.subList(10, 13)).toList());
     }
 
