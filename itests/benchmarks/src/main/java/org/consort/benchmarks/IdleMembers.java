@@ -23,7 +23,7 @@ public final class IdleMembers {
     private final int groups;
     private final int port;
 
-    /** Reserves the ports. The options may have the keys {@code groups} and {@code jvm}. */
+    /** Chooses free ports. The options may have the keys {@code groups} and {@code jvm}. */
     public IdleMembers(String peer, Options options, RunFolders folders) {
         this.peer = peer;
         this.options = options;
