@@ -18,7 +18,7 @@ import org.consort.spi.memory.RegionView;
  * {@link Memory} describes. Use it only on the session's thread.
  *
  * <p><em>Plain</em> access uses this member's replica. A read takes a few nanoseconds, and needs no lock and no
- * allocation, as long as the session has no unreleased writes. Each read sees the region as of one log position,
+ * allocation, unless the session has unreleased writes near it. Each read sees the region as of one log position,
  * whatever its offset: a number is never torn, and an entry is never seen partially. A range of up to
  * {@link #MAX_READ_BYTES} is read as a whole.
  *
@@ -32,11 +32,15 @@ public final class Region {
 
     private final Session session;
     private final String name;
+    private final StoreBuffer own;
+    private final WrittenPages written;
     private RegionView view = new UnresolvedRegion();
 
     Region(Session session, String name) {
         this.session = session;
         this.name = name;
+        this.own = session.own();
+        this.written = own.pages();
     }
 
     /** The region's name. */
@@ -69,7 +73,10 @@ public final class Region {
     /** Reads 8 bytes. */
     public long getLong(long offset) {
         RegionView here = view;
-        if ((offset & 7) == 0 && offset >= 0 && offset <= here.sizeBytes() - 8 && session.isClean()) {
+        if ((offset & 7) == 0
+                && offset >= 0
+                && offset <= here.sizeBytes() - 8
+                && !written.mayContain(here.id(), offset)) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3);
             if (here.validate(stamp)) {
@@ -97,7 +104,12 @@ public final class Region {
      */
     public byte[] get(long offset, byte[] into) {
         checkLength(into.length);
-        return StableReader.retrying(() -> StableReader.bytes(at(offset, into.length), own(), offset, into));
+        return StableReader.retrying(() -> {
+            RegionView here = at(offset, into.length);
+            own.absorb();
+            boolean overlaps = written.mayOverlap(here.id(), offset, into.length);
+            return StableReader.bytes(here, overlaps ? own : new StoreBuffer(), offset, into);
+        });
     }
 
     /** Writes 1 byte. */
@@ -139,7 +151,7 @@ public final class Region {
     public void set(long offset, byte[] bytes) {
         RegionView here = at(offset, bytes.length);
         session.checkRoom(bytes.length);
-        session.own().waiting().put(here.id(), offset, bytes);
+        own.put(here.id(), offset, bytes);
     }
 
     // Acquire and release
@@ -298,7 +310,10 @@ public final class Region {
     private long get(long offset, int width) {
         RegionView here = view;
         int shift = (int) (offset & 7) * 8;
-        if (shift + 8 * width <= Long.SIZE && offset >= 0 && offset <= here.sizeBytes() - width && session.isClean()) {
+        if (shift + 8 * width <= Long.SIZE
+                && offset >= 0
+                && offset <= here.sizeBytes() - width
+                && !written.mayContain(here.id(), offset)) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3) >>> shift;
             if (here.validate(stamp)) {
@@ -311,16 +326,12 @@ public final class Region {
     private void set(long offset, int width, long bits) {
         RegionView here = at(offset, width);
         session.checkRoom(width);
-        session.own().waiting().put(here.id(), offset, width, bits);
-    }
-
-    private StoreBuffer own() {
-        session.absorb();
-        return session.own();
+        own.put(here.id(), offset, width, bits);
     }
 
     private long readNumber(long offset, int width) {
-        return StableReader.retrying(() -> StableReader.number(at(offset, width), own(), offset, width));
+        own.absorb();
+        return StableReader.retrying(() -> StableReader.number(at(offset, width), own, offset, width));
     }
 
     /** Returns the current view of the region, after checking that the given range lies within the region. */
@@ -328,15 +339,15 @@ public final class Region {
         if (view.stamp() == RegionView.ENDED) {
             view = session.backend().regionView(name).orElseThrow(() -> StableReader.missing(name));
         }
-        return checked(view, offset, length);
+        if (offset < 0 || offset > view.sizeBytes() - length) {
+            throw outside(offset, length);
+        }
+        return view;
     }
 
-    private RegionView checked(RegionView here, long offset, long length) {
-        if (offset < 0 || offset > here.sizeBytes() - length) {
-            throw new IndexOutOfBoundsException(length + " bytes at offset " + offset + " are outside region '" + name
-                    + "', which has " + here.sizeBytes() + " bytes");
-        }
-        return here;
+    private IndexOutOfBoundsException outside(long offset, long length) {
+        return new IndexOutOfBoundsException(length + " bytes at offset " + offset + " are outside region '" + name
+                + "', which has " + view.sizeBytes() + " bytes");
     }
 
     private static void checkLength(int length) {
@@ -369,14 +380,14 @@ public final class Region {
     }
 
     private StoreBuffer seen(DeferredRead<?> read) {
-        StoreBuffer now = own();
+        own.absorb();
         try {
             RegionView here = at(read.offset(), read.length());
-            return now.isEmpty() ? new StoreBuffer() : now.part(here.id(), read.offset(), read.length());
+            return own.part(here.id(), read.offset(), read.length());
         } catch (ConsortException e) {
             // The region is unavailable now, but may exist by the time the read runs. It may then be the same region as
             // in the last view, so include the session's writes to that region.
-            return now.isEmpty() ? new StoreBuffer() : now.part(view.id(), read.offset(), read.length());
+            return own.part(view.id(), read.offset(), read.length());
         }
     }
 }

@@ -1,6 +1,5 @@
 package org.consort.memory;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,14 +53,12 @@ public final class Session {
     private final LongSupplier nanoTime;
     private final BarrierParty party = new BarrierParty();
     private final StoreBuffer own = new StoreBuffer();
-    private final List<CompletableFuture<?>> replies = new ArrayList<>();
+    private final PendingReplies replies = new PendingReplies();
     /**
      * The pending barrier arrivals that were submitted after a release had completed. Each key is the future that the
      * caller waits on, and its value is the future of the arrival itself.
      */
     private final Map<CompletableFuture<?>, CompletableFuture<?>> arrivals = new ConcurrentHashMap<>();
-
-    private boolean clean = true;
 
     /** The most recent confirmation that the replica was up to date. Written on the callback thread. */
     private volatile Confirmed confirmed = new Confirmed(false, 0, 0);
@@ -100,13 +97,13 @@ public final class Session {
      * needed: the call waits for the pending releases of this session, and fails with the first of their failures.
      */
     public CompletableFuture<Long> release() {
-        absorb();
+        own.absorb();
         return ValueFuture.of(own.waiting().isEmpty() ? releaseAll() : publishWrites());
     }
 
     /** Publishes the write set. The result is a success only if all pending releases also succeed. */
     private CompletableFuture<Outcome<Long>> releaseAll() {
-        absorb();
+        own.absorb();
         List<CompletableFuture<Outcome<Long>>> pending = own.pendingReplies();
         CompletableFuture<Outcome<Long>> all =
                 own.waiting().isEmpty() ? Outcome.of(acquire()).thenApply(Session::index) : publishWrites();
@@ -216,9 +213,9 @@ public final class Session {
      * rejected.
      */
     public void discard() {
-        absorb();
+        own.absorb();
         own.discard();
-        absorb();
+        own.absorb();
     }
 
     /**
@@ -226,7 +223,7 @@ public final class Session {
      * nothing to release.
      */
     public long unreleasedBytes() {
-        absorb();
+        own.absorb();
         return own.waiting().cost();
     }
 
@@ -240,40 +237,31 @@ public final class Session {
         return backend;
     }
 
-    /** True if the session has no writes of its own that reads have to include. */
-    boolean isClean() {
-        return clean;
-    }
-
     StoreBuffer own() {
         return own;
     }
 
-    /** Updates the store buffer with the outcomes of the releases that have been settled since the last call. */
-    void absorb() {
-        own.absorb();
-        clean = own.isEmpty();
-    }
-
-    void checkRoom(long bytes) {
-        long more = bytes + DirtyLine.RUN_BYTES * (bytes / DirtyLine.BYTES + 2);
+    void checkRoom(int bytes) {
+        long more = bytes + DirtyLines.RUN_BYTES * (bytes / DirtyLines.LINE_BYTES + 2L);
         if (own.cost() + more > MAX_WRITE_SET_BYTES) {
             own.absorb();
             if (own.cost() + more > MAX_WRITE_SET_BYTES) {
-                throw new RejectedException(
-                        MemoryError.LIMIT,
-                        "the session has written " + own.cost() + " bytes that are unreleased or undecided, and "
-                                + bytes + " more would exceed its limit: release them, and wait for the result");
+                throw full(bytes);
             }
         }
-        clean = false;
+    }
+
+    private RejectedException full(int bytes) {
+        return new RejectedException(
+                MemoryError.LIMIT,
+                "the session has written " + own.cost() + " bytes that are unreleased or undecided, and " + bytes
+                        + " more would exceed its limit: release them, and wait for the result");
     }
 
     /** Publishes the write set as one log entry, optionally followed by an atomic operation in the same entry. */
     <T> CompletableFuture<T> publish(Optional<AtomicOperation> atomic, Function<Long, T> value) {
-        absorb();
+        own.absorb();
         PendingRelease pending = own.publish(atomic);
-        clean = false;
         CompletableFuture<Outcome<Long>> reply;
         try {
             reply = Outcome.of(backend.publish(pending));
@@ -283,7 +271,6 @@ public final class Session {
             throw e;
         }
         pending.reply(reply);
-        replies.removeIf(CompletableFuture::isDone);
         if (!reply.isDone()) {
             replies.add(reply);
         } else if (pending.fate() == ReleasedWrites.Fate.OPEN) {
@@ -295,13 +282,7 @@ public final class Session {
 
     /** Returns a future that completes when all requests that this session has submitted so far have completed. */
     CompletableFuture<?> ordered() {
-        replies.removeIf(CompletableFuture::isDone);
-        // Derive the result from one of the model's own futures. Only such futures throw an exception if a callback
-        // waits for them, which prevents a deadlock.
-        return replies.isEmpty()
-                ? completed(true)
-                : replies.get(0)
-                        .runAfterBoth(CompletableFuture.allOf(replies.toArray(new CompletableFuture<?>[0])), () -> {});
+        return replies.all().orElseGet(() -> completed(true));
     }
 
     /**

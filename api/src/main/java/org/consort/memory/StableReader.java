@@ -41,8 +41,10 @@ final class StableReader {
             if (stamp == RegionView.ENDED) {
                 throw ENDED;
             }
-            copy(view, offset, into);
-            own.over(view.id(), offset, into);
+            view.copy(offset, into);
+            if (!own.isEmpty()) {
+                own.over(view.id(), offset, into);
+            }
             if (view.validate(stamp)) {
                 return into;
             }
@@ -58,18 +60,6 @@ final class StableReader {
             bits |= view.word((offset >>> 3) + 1) << (Long.SIZE - shift);
         }
         return bits & -1L >>> (Long.SIZE - 8 * width);
-    }
-
-    private static void copy(RegionView view, long offset, byte[] into) {
-        long word = 0;
-        for (int i = 0; i < into.length; i++) {
-            long at = offset + i;
-            if (i == 0 || (at & 7) == 0) {
-                word = view.word(at >>> 3) >>> (at & 7) * 8;
-            }
-            into[i] = (byte) word;
-            word >>>= 8;
-        }
     }
 
     /**

@@ -2,7 +2,6 @@ package org.consort.memory;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import org.consort.Outcome;
 import org.consort.spi.memory.AtomicOperation;
 import org.consort.spi.memory.ReleasedWrites;
+import org.consort.spi.memory.WrittenRange;
 
 /**
  * Holds the writes of a session that are not in the replica yet, so that the session can read its own writes. These are
@@ -20,27 +20,37 @@ import org.consort.spi.memory.ReleasedWrites;
  */
 final class StoreBuffer {
 
-    private final Deque<PendingRelease> inFlight;
-    private WriteSet waiting;
+    /** The pending releases that contain writes, oldest first. */
+    private final Deque<PendingRelease> inFlight = new ArrayDeque<>(1);
+
+    private final WrittenPages pages = new WrittenPages();
+    private WriteSet waiting = new WriteSet();
 
     /** The total size that the writes of all pending releases occupy in log entries, in bytes. */
     private long inFlightCost;
-
-    StoreBuffer() {
-        this(new WriteSet(), new ArrayDeque<>());
-    }
-
-    private StoreBuffer(WriteSet waiting, Collection<PendingRelease> inFlight) {
-        this.waiting = waiting;
-        this.inFlight = new ArrayDeque<>(inFlight);
-    }
 
     boolean isEmpty() {
         return waiting.isEmpty() && inFlight.isEmpty();
     }
 
+    /** Returns the unreleased writes. The caller must not modify them. */
     WriteSet waiting() {
         return waiting;
+    }
+
+    /** Returns the pages that the buffered writes may touch. The caller must not modify them. */
+    WrittenPages pages() {
+        return pages;
+    }
+
+    void put(long region, long offset, int width, long bits) {
+        pages.add(region, offset, width);
+        waiting.put(region, offset, width, bits);
+    }
+
+    void put(long region, long offset, byte[] bytes) {
+        pages.add(region, offset, bytes.length);
+        waiting.put(region, offset, bytes);
     }
 
     /**
@@ -59,20 +69,20 @@ final class StoreBuffer {
     /** Moves all unreleased writes into a new pending release, and returns that release. */
     PendingRelease publish(Optional<AtomicOperation> atomic) {
         PendingRelease pending = new PendingRelease(waiting, atomic);
-        inFlightCost += waiting.cost();
+        if (!waiting.isEmpty()) {
+            inFlightCost += waiting.cost();
+            inFlight.addLast(pending);
+            pages.released();
+        }
         waiting = new WriteSet();
-        inFlight.addLast(pending);
         return pending;
     }
 
     /** Returns the futures of the outcomes of the pending releases that contain writes, newest first. */
     List<CompletableFuture<Outcome<Long>>> pendingReplies() {
         List<CompletableFuture<Outcome<Long>>> replies = new ArrayList<>();
-        inFlight.descendingIterator().forEachRemaining(pending -> {
-            if (!pending.writes().isEmpty()) {
-                pending.reply().ifPresent(replies::add);
-            }
-        });
+        inFlight.descendingIterator()
+                .forEachRemaining(pending -> pending.reply().ifPresent(replies::add));
         return replies;
     }
 
@@ -84,13 +94,23 @@ final class StoreBuffer {
         while (!inFlight.isEmpty() && inFlight.getFirst().fate() != ReleasedWrites.Fate.OPEN) {
             PendingRelease first = inFlight.removeFirst();
             inFlightCost -= first.writes().cost();
+            pages.removeOldest();
             if (first.fate() == ReleasedWrites.Fate.RETURNED) {
-                WriteSet back = first.writes();
-                for (PendingRelease newer : inFlight) {
-                    back = back.without(newer.writes());
-                }
-                waiting = back.under(waiting);
+                takeBack(first.writes());
             }
+        }
+        if (isEmpty()) {
+            pages.clear();
+        }
+    }
+
+    private void takeBack(WriteSet returned) {
+        WriteSet back = returned.without(waiting);
+        for (PendingRelease newer : inFlight) {
+            back = back.without(newer.writes());
+        }
+        for (WrittenRange run : back.runs()) {
+            put(run.region(), run.offset(), run.bytes());
         }
     }
 
@@ -98,8 +118,13 @@ final class StoreBuffer {
      * Returns a copy of this buffer for reading the given range later. The copy shares the pending releases, so their
      * outcomes are evaluated when the copy is read, and not now.
      */
-    StoreBuffer part(long region, long offset, long length) {
-        return new StoreBuffer(waiting.part(region, offset, length), inFlight);
+    StoreBuffer part(long region, long offset, int length) {
+        StoreBuffer part = new StoreBuffer();
+        if (pages.mayOverlap(region, offset, length)) {
+            part.waiting = waiting.part(region, offset, length);
+            part.inFlight.addAll(inFlight);
+        }
+        return part;
     }
 
     /**
@@ -107,14 +132,15 @@ final class StoreBuffer {
      * result.
      */
     long over(long region, long offset, int width, long replica) {
+        long all = -1L >>> Long.SIZE - 8 * width;
         long decided = waiting.mask(region, offset, width);
         long own = decided;
-        long bits = waiting.bits(region, offset, width);
-        for (Iterator<PendingRelease> newest = inFlight.descendingIterator(); newest.hasNext(); ) {
+        long bits = own == 0 ? 0 : waiting.bits(region, offset, width) & own;
+        for (Iterator<PendingRelease> newest = inFlight.descendingIterator(); decided != all && newest.hasNext(); ) {
             PendingRelease pending = newest.next();
             long more = pending.writes().mask(region, offset, width) & ~decided;
             decided |= more;
-            if (isOwn(pending)) {
+            if (more != 0 && isOwn(pending)) {
                 own |= more;
                 bits |= pending.writes().bits(region, offset, width) & more;
             }
@@ -124,14 +150,14 @@ final class StoreBuffer {
 
     /** Overlays the session's own writes, in place, on bytes that were read from the replica. */
     void over(long region, long offset, byte[] replica) {
-        boolean[] decided = new boolean[replica.length];
+        long[] decided = new long[replica.length / DirtyLines.LINE_BYTES + 2];
         waiting.over(region, offset, replica, decided);
         for (Iterator<PendingRelease> newest = inFlight.descendingIterator(); newest.hasNext(); ) {
             PendingRelease pending = newest.next();
             if (isOwn(pending)) {
                 pending.writes().over(region, offset, replica, decided);
             } else {
-                pending.writes().decide(region, offset, decided);
+                pending.writes().decide(region, offset, replica, decided);
             }
         }
     }

@@ -26,6 +26,9 @@ final class UnresolvedRegion implements RegionView {
     }
 
     @Override
+    public void copy(long offset, byte[] into) {}
+
+    @Override
     public boolean validate(long stamp) {
         return false;
     }

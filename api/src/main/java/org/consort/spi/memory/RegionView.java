@@ -45,6 +45,12 @@ public interface RegionView {
      */
     long word(long number);
 
+    /**
+     * Fills an array with the bytes from the given offset on. The range must lie inside the region. The bytes are
+     * arbitrary unless {@link #validate} then returns true.
+     */
+    void copy(long offset, byte[] into);
+
     /** Ends a read. Returns true if the bytes that were read are consistent, and false if the read must be repeated. */
     boolean validate(long stamp);
 }

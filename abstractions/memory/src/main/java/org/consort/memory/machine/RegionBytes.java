@@ -3,6 +3,8 @@ package org.consort.memory.machine;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,10 +18,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The region has a stamp, which is even between two entries and odd while an entry is being written. A reader uses
  * the stamp to check whether all bytes that it read belong to one log position (a sequence lock: Lameter 2005; Boehm
- * 2012 on what it needs from a memory model). Words are written with release and read with acquire semantics, in the
- * order of the log, and the stamp is written before and after them. So a reader that has seen a byte of an entry also
- * sees the stamp of the entry's beginning, and all earlier entries. An entry that writes to several regions makes all
- * their stamps odd before it writes the first byte.
+ * 2012 on what it needs from a memory model). Fences keep the writes of an entry between its two changes of the stamp,
+ * and the reads of a reader between its two reads of the stamp. So a reader that has seen a byte of an entry also sees
+ * the stamp of the entry's beginning, and all earlier entries. An entry that writes to several regions makes all their
+ * stamps odd before it writes the first byte.
  *
  * <p>A snapshot copies the table of chunks. The first later write to a chunk copies the chunk, unless the snapshot has
  * already written it out ({@link FrozenChunks}).
@@ -99,6 +101,29 @@ final class RegionBytes implements RegionView {
     }
 
     @Override
+    public void copy(long offset, byte[] into) {
+        for (int done = 0; done < into.length; ) {
+            long at = offset + done;
+            int words = wholeWords(at, into.length - done);
+            if (words == 0) {
+                into[done++] = (byte) bits(at, 1);
+                continue;
+            }
+            long[] chunk = (long[]) CHUNK.getAcquire(chunks, chunkOf(at));
+            if (chunk == null) {
+                Arrays.fill(into, done, done + words * Long.BYTES, (byte) 0);
+            } else {
+                ByteBuffer.wrap(into, done, words * Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .asLongBuffer()
+                        .put(chunk, wordOf(at), words);
+            }
+            done += words * Long.BYTES;
+        }
+        VarHandle.acquireFence();
+    }
+
+    @Override
     public boolean validate(long seen) {
         return (seen & 1) == 0 && (long) STAMP.getAcquire(this) == seen;
     }
@@ -108,19 +133,12 @@ final class RegionBytes implements RegionView {
     /** Makes the stamp odd, to signal to readers that an entry is being written. */
     void begin() {
         STAMP.setRelease(this, (long) STAMP.get(this) + 1);
+        VarHandle.storeStoreFence();
     }
 
     /** Makes the stamp even again, to signal to readers that the entry has been written. */
     void end() {
         STAMP.setRelease(this, (long) STAMP.get(this) + 1);
-    }
-
-    /**
-     * Advances the stamp after an entry that wrote only one word. Such a write is atomic, so the stamp never has to be
-     * odd.
-     */
-    void wrote() {
-        STAMP.setRelease(this, (long) STAMP.get(this) + 2);
     }
 
     /** Invalidates the region and frees its bytes, even if readers still hold this object. */
@@ -140,21 +158,28 @@ final class RegionBytes implements RegionView {
 
     /** Copies {@code length} bytes into the region, starting from the given position in a little-endian buffer. */
     void write(long offset, ByteBuffer from, int position, int length) {
-        long end = offset + length;
-        int source = position;
-        for (long at = offset; at < end; ) {
-            int lead = (int) (at & 7);
-            int count = (int) Math.min(Long.BYTES - lead, end - at);
-            write(at, count, count == Long.BYTES ? from.getLong(source) : bits(from, source, count));
-            at += count;
-            source += count;
+        for (int done = 0; done < length; ) {
+            long at = offset + done;
+            int source = position + done;
+            int words = wholeWords(at, length - done);
+            if (words > 1) {
+                from.slice(source, words * Long.BYTES)
+                        .order(ByteOrder.LITTLE_ENDIAN)
+                        .asLongBuffer()
+                        .get(own(chunkOf(at)), wordOf(at), words);
+                done += words * Long.BYTES;
+            } else {
+                int count = Math.min(Long.BYTES - (int) (at & 7), length - done);
+                write(at, count, count == Long.BYTES ? from.getLong(source) : bits(from, source, count));
+                done += count;
+            }
         }
     }
 
     /** Writes the low {@code count} bytes of {@code bits}. The target bytes must lie within one word. */
     void write(long offset, int count, long bits) {
-        long[] chunk = own((int) (offset >>> CHUNK_SHIFT + 3));
-        int at = (int) (offset >>> 3) & CHUNK_WORDS - 1;
+        long[] chunk = own(chunkOf(offset));
+        int at = wordOf(offset);
         int shift = (int) (offset & 7) * 8;
         long mask = -1L >>> Long.SIZE - 8 * count << shift;
         WORD.setRelease(chunk, at, chunk[at] & ~mask | bits << shift & mask);
@@ -171,6 +196,19 @@ final class RegionBytes implements RegionView {
             bits |= (from.get(position + i) & 0xffL) << 8 * i;
         }
         return bits;
+    }
+
+    /** Returns how many whole words of a range lie in its first chunk, or 0 if the range does not begin at a word. */
+    private static int wholeWords(long offset, int length) {
+        return (offset & 7) != 0 ? 0 : Math.min(length / Long.BYTES, CHUNK_WORDS - wordOf(offset));
+    }
+
+    private static int chunkOf(long offset) {
+        return (int) (offset >>> CHUNK_SHIFT + 3);
+    }
+
+    private static int wordOf(long offset) {
+        return (int) (offset >>> 3) & CHUNK_WORDS - 1;
     }
 
     private long[] own(int number) {

@@ -110,10 +110,7 @@ final class WriteOperation {
      * if any, found at its target.
      */
     long write() {
-        boolean isOneWord = isOneWord();
-        if (!isOneWord) {
-            touched.forEach(RegionBytes::begin);
-        }
+        touched.forEach(RegionBytes::begin);
         for (Part part : parts) {
             part.region().write(part.offset(), in.buffer(), part.position(), part.length());
         }
@@ -125,7 +122,7 @@ final class WriteOperation {
                 target.write(atomic.offset(), width, after);
             }
         }
-        touched.forEach(isOneWord ? RegionBytes::wrote : RegionBytes::end);
+        touched.forEach(RegionBytes::end);
         return before;
     }
 
@@ -142,14 +139,6 @@ final class WriteOperation {
     /** Returns true if the submitter needs a response, which is the case for an atomic operation. */
     boolean isAnswered() {
         return atomic != null;
-    }
-
-    private boolean isOneWord() {
-        if (parts.isEmpty()) {
-            return true;
-        }
-        Part first = parts.get(0);
-        return atomic == null && parts.size() == 1 && (first.offset() & 7) + first.length() <= Long.BYTES;
     }
 
     /** Reports to a listener what was written, part by part. */
