@@ -27,6 +27,7 @@ import org.consort.equilibrium.FrozenValue;
 import org.consort.equilibrium.MaxMap;
 import org.consort.equilibrium.MoveFunction;
 import org.consort.equilibrium.SettledListener;
+import org.consort.internal.NumberMap;
 import org.consort.models.CallWindows;
 import org.consort.models.DeclinedException;
 import org.consort.models.Names;
@@ -126,7 +127,7 @@ final class EquilibriumApi implements Equilibrium {
             }
             copy.put(text, given);
         });
-        return copy;
+        return NumberMap.of(copy);
     }
 
     /**

@@ -2,6 +2,7 @@ package org.consort.equilibrium.machine;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consort.PlainText;
 import org.consort.equilibrium.AgreementKind;
+import org.consort.internal.NumberMap;
 import org.consort.models.Names;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
@@ -34,26 +36,39 @@ final class LatticeElement extends HeldValue {
     private final long heapBytes;
     private final SortedSet<String> nodes;
 
+    /** Computed on first use, and 0 until then. Threads that race compute the same size. */
+    private volatile int sizeBytes;
+
     private LatticeElement(NumberMap greatest, SortedSet<String> nodes) {
         this.greatest = greatest;
-        this.heapBytes = (long) NAME_HEAP_BYTES * greatest.size() + CHARACTER_HEAP_BYTES * greatest.characters();
+        this.heapBytes = heapBytes(greatest.size(), greatest.characters());
         this.nodes = Collections.unmodifiableSortedSet(nodes);
     }
 
+    /** Returns the element that represents one node's proposal. */
+    static LatticeElement of(Object proposed, String node) {
+        return new LatticeElement(numbers(proposed), new TreeSet<>(java.util.Set.of(node)));
+    }
+
+    /** Returns the entries of a proposal, which must be a map from names to numbers. */
+    @SuppressWarnings("unchecked")
+    static NumberMap numbers(Object proposed) {
+        return NumberMap.of((Map<String, Long>) proposed);
+    }
+
     /**
-     * Returns the element that represents one node's proposal.
+     * Returns the names that a proposal would add to this element.
      *
-     * @throws IllegalArgumentException if the proposal contains an invalid name
+     * @throws IllegalArgumentException if one of them is invalid
      */
-    static LatticeElement of(Map<?, ?> proposed, String node) {
-        @SuppressWarnings("unchecked")
-        NumberMap greatest = NumberMap.of((Map<String, Long>) proposed);
-        greatest.keySet().forEach(LatticeElement::check);
-        return new LatticeElement(greatest, new TreeSet<>(java.util.Set.of(node)));
+    List<String> newNames(Object proposed) {
+        List<String> names = numbers(proposed).namesMissingFrom(greatest);
+        names.forEach(LatticeElement::check);
+        return names;
     }
 
     private static void check(String name) {
-        boolean isText = StandardCharsets.UTF_8.newEncoder().canEncode(name);
+        boolean isText = name.codePoints().noneMatch(point -> Character.getType(point) == Character.SURROGATE);
         if (name.isEmpty() || name.length() > Limits.MARK_CHARACTERS || !isText) {
             throw new IllegalArgumentException("invalid proposed name '" + PlainText.line(name) + "': use 1 to "
                     + Limits.MARK_CHARACTERS + " characters");
@@ -106,8 +121,9 @@ final class LatticeElement extends HeldValue {
         return new LatticeElement(greatest.join(other.greatest), both);
     }
 
+    @SuppressWarnings("ReferenceEquality") // A shortcut: an exchange often holds one element in several roles.
     boolean contains(LatticeElement other) {
-        return nodes.containsAll(other.nodes) && other.beyond(this) == 0;
+        return other == this || nodes.containsAll(other.nodes) && other.beyond(this) == 0;
     }
 
     /** Returns the number of names in this element that the other element lacks or maps to a smaller number. */
@@ -120,17 +136,34 @@ final class LatticeElement extends HeldValue {
         return heapBytes;
     }
 
+    /** Returns the memory that the agreement would take with more names. */
+    long heapBytesWith(List<String> newNames) {
+        long characters = newNames.stream().mapToLong(String::length).sum();
+        return heapBytes + heapBytes(newNames.size(), characters);
+    }
+
+    private static long heapBytes(long names, long characters) {
+        return NAME_HEAP_BYTES * names + CHARACTER_HEAP_BYTES * characters;
+    }
+
     boolean isEmpty() {
         return nodes.isEmpty() && greatest.isEmpty();
     }
 
     /**
-     * Returns the size of this element's names and numbers in bytes, which
+     * Returns the size in bytes that this element's names and numbers would have with more names, which
      * {@link org.consort.equilibrium.MaxMap#MAX_VALUE_BYTES} limits.
      */
-    int sizeBytes() {
+    int sizeBytesWith(List<String> newNames) {
+        if (sizeBytes == 0) {
+            sizeBytes = sizeBytes(greatest.keySet());
+        }
+        return sizeBytes + sizeBytes(newNames);
+    }
+
+    private static int sizeBytes(Collection<String> names) {
         int size = 0;
-        for (String name : greatest.keySet()) {
+        for (String name : names) {
             size += name.getBytes(StandardCharsets.UTF_8).length + NUMBER_BYTES;
         }
         return size;
@@ -153,9 +186,10 @@ final class LatticeElement extends HeldValue {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof LatticeElement element
-                && greatest.equals(element.greatest)
-                && nodes.equals(element.nodes);
+        return other == this
+                || other instanceof LatticeElement element
+                        && greatest.equals(element.greatest)
+                        && nodes.equals(element.nodes);
     }
 
     @Override

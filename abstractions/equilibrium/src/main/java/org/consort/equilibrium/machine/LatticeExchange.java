@@ -1,6 +1,6 @@
 package org.consort.equilibrium.machine;
 
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -50,7 +50,7 @@ final class LatticeExchange implements GossipExchange {
 
     @Override
     public boolean propose(Object value) {
-        LatticeElement all = waiting.join(LatticeElement.of((Map<?, ?>) value, self.name()));
+        LatticeElement all = waiting.join(LatticeElement.of(value, self.name()));
         ownProposals = ownProposals.join(all);
         boolean isNew = !held.contains(all);
         if (isNew) {
@@ -154,8 +154,9 @@ final class LatticeExchange implements GossipExchange {
 
     @Override
     public void check(Object value) {
-        LatticeElement next = held.join(LatticeElement.of((Map<?, ?>) value, self.name()));
-        int size = next.sizeBytes();
+        LatticeElement now = held;
+        List<String> newNames = now.newNames(value);
+        int size = now.sizeBytesWith(newNames);
         if (size > MaxMap.MAX_VALUE_BYTES) {
             throw new DeclinedException(
                     AgreementError.TOO_LARGE,
@@ -163,7 +164,7 @@ final class LatticeExchange implements GossipExchange {
                             + MaxMap.MAX_VALUE_BYTES
                             + ": open a new agreement with only the entries that you still need");
         }
-        memory.reserve(next.heapBytes());
+        memory.reserve(now.heapBytesWith(newNames));
     }
 
     @Override

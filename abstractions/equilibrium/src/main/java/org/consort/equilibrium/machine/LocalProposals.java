@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Map.Entry;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.consort.equilibrium.AgreementKind;
 import org.consort.equilibrium.MaxMap;
+import org.consort.internal.NumberMap;
 
 /**
  * This node's proposal for each agreement, kept across all incarnations of its member. A proposal is the last proposed
@@ -41,33 +41,29 @@ final class LocalProposals {
 
     /** Records that the proposals taken so far are contained in a snapshot. Must be called on the group's thread. */
     void captured() {
-
         saved.putAll(taken);
     }
 
     /**
      * Adds a proposal.
      *
-     * @param check throws if the resulting proposal is invalid, in which case nothing changes
+     * @param check throws if the proposal is invalid, in which case nothing changes. If a map adds names, it receives
+     *     the join with the earlier proposals, because their total size is limited
      * @return false if an earlier proposal is still waiting to be taken. A {@code MaxMap} is then merged with the
      *     earlier proposal, and any other value replaces it
      */
     boolean add(String name, AgreementKind<?> kind, Object value, Consumer<Object> check) {
         all.compute(name, (n, before) -> {
-            boolean adds =
-                    kind instanceof MaxMap && before != null && before.getKey().equals(kind);
-            Object next = adds ? joined((Map<?, ?>) before.getValue(), (Map<?, ?>) value) : value;
-            check.accept(next);
+            if (!(kind instanceof MaxMap) || before == null || !before.getKey().equals(kind)) {
+                check.accept(value);
+                return new SimpleImmutableEntry<>(kind, value);
+            }
+            NumberMap earlier = LatticeElement.numbers(before.getValue());
+            NumberMap next = earlier.join(LatticeElement.numbers(value));
+            check.accept(next.size() > earlier.size() ? next : value);
             return new SimpleImmutableEntry<>(kind, next);
         });
         return fresh.add(name);
-    }
-
-    private static Map<String, Long> joined(Map<?, ?> before, Map<?, ?> more) {
-        Map<String, Long> all = new TreeMap<>();
-        before.forEach((name, number) -> all.put((String) name, (Long) number));
-        more.forEach((name, number) -> all.merge((String) name, (Long) number, Math::max));
-        return all;
     }
 
     /** Takes the proposal for an agreement if there has been a new proposal since it was last taken. */
