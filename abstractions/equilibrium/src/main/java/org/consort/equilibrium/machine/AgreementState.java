@@ -19,6 +19,9 @@ import org.consort.spi.ByteWriter;
  * learned this, it writes a report to the log. Messages may be lost, so members repeat them with exponential backoff
  * until the agreement is settled. Then they send nothing.
  *
+ * <p>A freeze holds proposals back, so waiting would batch nothing. During a freeze, a member therefore also takes
+ * <em>prompt turns</em>, which pass on new information at once. The regular turns still repeat lost messages.
+ *
  * <p>All methods except {@link #status} are called on the group's thread.
  */
 final class AgreementState {
@@ -50,6 +53,12 @@ final class AgreementState {
      */
     static final int FREEZE_TIMEOUT_GAPS = 1000;
 
+    /**
+     * The maximum number of prompt turns in one freeze. A move function that never converges would otherwise keep the
+     * network and the group's thread busy until the freeze times out.
+     */
+    private static final int MAX_PROMPT_TURNS = 128;
+
     private static final int ASLEEP = 0;
 
     private final AgreementLog log;
@@ -57,6 +66,7 @@ final class AgreementState {
     private final GossipContext gossip;
     private final FreezeCallers freezeCallers = new FreezeCallers();
     private final Runnable turns = this::turn;
+    private final Runnable promptTurns = this::promptTurn;
     private final Runnable answers = this::answer;
     private final Runnable freezeRequests = this::requestFreeze;
     private volatile Optional<AgreementStatus<?>> status = Optional.empty();
@@ -68,6 +78,7 @@ final class AgreementState {
     private boolean isSending;
     private int quietTurns;
     private int freezeGaps;
+    private int promptTurnsTaken;
     private int gaps = ASLEEP;
 
     AgreementState(AgreementLog log, GossipExchange exchange, GossipContext gossip) {
@@ -171,6 +182,7 @@ final class AgreementState {
      */
     void freezeEnded(long index, Outcome<HeldValue> outcome) {
         freezeGaps = 0;
+        promptTurnsTaken = 0;
         reported = reported.filter(digest -> !digest.equals(ValueDigest.NONE));
         freezeCallers.ended(index, outcome);
     }
@@ -225,6 +237,13 @@ final class AgreementState {
         if (gaps != 1 && gossip.isMember()) {
             call(1);
         }
+        schedulePromptTurn();
+    }
+
+    private void schedulePromptTurn() {
+        if (log.isFreezing() && promptTurnsTaken < MAX_PROMPT_TURNS) {
+            gossip.call(promptTurns, 0);
+        }
     }
 
     private void call(int after) {
@@ -264,6 +283,19 @@ final class AgreementState {
         }
     }
 
+    /** Sends or reports what is new. Unlike {@link #turn}, it repeats nothing and does not count as elapsed time. */
+    private void promptTurn() {
+        if (!log.isFreezing() || !gossip.isMember() || isDropped || isSending) {
+            return;
+        }
+        promptTurnsTaken++;
+        if (hasUnsent || exchange.move() || exchange.hasGrown()) {
+            send(true);
+        }
+        report(exchange.convergedValue());
+        publish();
+    }
+
     private void send(boolean asks) {
         hasUnsent = isSending;
         if (isSending) {
@@ -277,6 +309,8 @@ final class AgreementState {
             hasUnsent |= outcome instanceof Outcome.NotExecuted;
             if (hasUnsent) {
                 scheduleNextTurn();
+            } else {
+                schedulePromptTurn();
             }
         });
     }

@@ -41,6 +41,11 @@ interface GossipExchange {
      */
     boolean move();
 
+    /** Returns true if this member's value has grown since its message was last written, even without a move. */
+    default boolean hasGrown() {
+        return false;
+    }
+
     /** Writes the gossip message that this member sends to the other members. */
     void writeMessage(ByteWriter out);
 

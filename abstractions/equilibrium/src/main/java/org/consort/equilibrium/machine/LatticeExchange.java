@@ -33,6 +33,7 @@ final class LatticeExchange implements GossipExchange {
     private LatticeElement waiting = LatticeElement.NONE;
     private LatticeElement learned = LatticeElement.NONE;
     private volatile LatticeElement held = LatticeElement.NONE;
+    private boolean hasGrown;
 
     LatticeExchange(MemberId self, AgreementMemory.Account memory) {
         this.self = self;
@@ -75,6 +76,7 @@ final class LatticeExchange implements GossipExchange {
             return false;
         }
         held = next;
+        hasGrown = true;
         agreeing.clear();
         return true;
     }
@@ -111,7 +113,13 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
+    public boolean hasGrown() {
+        return hasGrown;
+    }
+
+    @Override
     public void writeMessage(ByteWriter out) {
+        hasGrown = false;
         held.write(out);
     }
 

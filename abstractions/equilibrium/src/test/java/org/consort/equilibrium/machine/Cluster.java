@@ -24,7 +24,6 @@ import org.consort.testkit.sim.SeededRandom;
 final class Cluster extends ModelCluster<Cluster.Node> {
 
     static final long GAP = 1_000;
-    private static final long LOG_DELAY = GAP;
     private static final int MAX_EVENTS = 2_000_000;
 
     /**
@@ -43,6 +42,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
             new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::number));
     private final SeededRandom random;
     NetworkConditions conditions = NetworkConditions.FINE;
+    long logDelay = GAP;
     private long now;
     private long numbers;
     long said;
@@ -119,7 +119,7 @@ final class Cluster extends ModelCluster<Cluster.Node> {
 
     @Override
     protected void appended(int events) {
-        nodes.forEach(node -> after(random.between(1, LOG_DELAY), () -> node.catchUp(events)));
+        nodes.forEach(node -> after(random.between(1, logDelay), () -> node.catchUp(events)));
     }
 
     @Override

@@ -126,6 +126,43 @@ class FreezeTest {
         assertTrue(cluster.ordered - before < 20, cluster.ordered - before + " entries");
     }
 
+    @ParameterizedTest
+    @MethodSource("kinds")
+    void freeze_waits_for_no_gossip_interval_if_no_message_is_lost(AgreementKind<Object> kind) {
+        cluster.nodes.forEach(FreezeTest::register);
+        cluster.conditions = new Cluster.NetworkConditions(0, Cluster.GAP / 100);
+        cluster.logDelay = Cluster.GAP / 100;
+        open(kind);
+
+        for (long step = 0; step < 60; step++) {
+            for (Cluster.Node node : cluster.nodes.subList(0, 1 + (int) step % 3)) {
+                Object number = 10.0 * step + node.member.ordinal();
+                node.api().propose("a", kind, kind.equals(new MaxMap()) ? Map.of(node.name(), step) : number);
+            }
+            CompletableFuture<Object> freeze = at(1, kind).freeze();
+            cluster.pass(Cluster.GAP / 2);
+
+            assertTrue(freeze.isDone() && !freeze.isCompletedExceptionally(), "step " + step);
+        }
+    }
+
+    @Test
+    void freeze_whose_values_keep_moving_slows_down_and_gets_its_full_time() {
+        CustomKind kind = new CustomKind("creep", 0.1);
+        cluster.conditions = new Cluster.NetworkConditions(0, Cluster.GAP / 100);
+        cluster.nodes.forEach(node -> node.api().register("creep", (own, others) -> own + (others[0] - own) / 1e9));
+        open(kind).propose(1.0);
+        at(1, kind).propose(2.0);
+        var freeze = Outcome.of(at(0, kind).freeze());
+
+        cluster.pass((AgreementState.FREEZE_TIMEOUT_GAPS - 10) * Cluster.GAP);
+        assertFalse(freeze.isDone());
+        assertTrue(cluster.said < 3 * (AgreementState.FREEZE_TIMEOUT_GAPS + 100), cluster.said + " messages");
+        cluster.pass(30 * Cluster.GAP);
+
+        assertTrue(freeze.isDone() && freeze.join().isRejected(AgreementError.NOT_SETTLED));
+    }
+
     @Test
     void freezing_a_settled_value_needs_only_one_log_entry() {
         open(AVERAGE).propose(1.0);
