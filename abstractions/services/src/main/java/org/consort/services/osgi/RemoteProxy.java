@@ -28,7 +28,6 @@ import org.osgi.framework.ServiceException;
 final class RemoteProxy implements InvocationHandler {
 
     private final ServiceInvoker invoker;
-    private final Class<?> type;
     private final ServiceInterface methods;
     private final String name;
     private final Optional<Duration> timeout;
@@ -40,7 +39,6 @@ final class RemoteProxy implements InvocationHandler {
         this.blocking =
                 Proxy.getInvocationHandler(services.proxy(type, name, timeout.orElse(Services.DEFAULT_TIMEOUT)));
         this.invoker = (ServiceInvoker) services;
-        this.type = type;
         this.methods = new ServiceInterface(type);
         this.name = name;
         this.timeout = timeout;
