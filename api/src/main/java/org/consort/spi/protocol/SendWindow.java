@@ -66,6 +66,7 @@ public final class SendWindow {
     /** The round-trip time without load; 0 if it has not been measured yet. */
     private long distanceNanos;
 
+    private int members;
     private long baseNanos;
     private long submittedBytes;
     private long deliveredBytes;
@@ -157,6 +158,12 @@ public final class SendWindow {
      * @param laps how many times a block passes through the same queues while it is in flight; usually 1
      */
     public void update(long inFlightBytes, int laps, long nowNanos) {
+        int size = view.get().size();
+        if (size > members) {
+            // A new member may have a slower link. Keep only the part of the window that covers the round trip.
+            bytes = Math.max(MIN_BYTES, (long) ((double) bytes() * baseNanos / (baseNanos + laps * QUEUE_NANOS)));
+        }
+        members = size;
         if (deliveredBytes - loadedBytes >= LOAD_BYTES) {
             loadedBytes = deliveredBytes;
             loadedUntilNanos = nowNanos + UNLOADED_NANOS;
