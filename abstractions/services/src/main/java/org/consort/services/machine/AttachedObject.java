@@ -260,9 +260,9 @@ final class AttachedObject implements ObjectExecutor.Listener {
         attemptFailed(attempted.map(SpeculativeResult::calls).orElse(List.of()), cause);
     }
 
-    /** Fails the call in which this primary hangs, and the primary itself. */
+    /** Fails the call in which this primary hangs, and the primary itself. An endpoint serves its other calls. */
     void abandonAttempt(String why) {
-        if (isAttempting) {
+        if (isAttempting && registered.endpoint().isEmpty()) {
             TimeoutException cause = new TimeoutException(
                     "the primary has given up and undone the call, and needs a restart if the call never ends: " + why);
             failCalls(executor.attemptedCall().stream().toList(), cause);
