@@ -346,6 +346,7 @@ final class ResponseMonitor {
 
     private void probe(boolean asks, boolean isWitness, boolean isRollCall, boolean coordinates) {
         boolean isPartial = isPartial();
+        Contact[] contacts = contactsToReport();
         for (int rank = 0; rank < ring.size(); rank++) {
             // Only the sequencer asks a bypassed member for a reply. Once the bypassed member has learned of this ring
             // from the sequencer's probes, it sends probes without being asked.
@@ -358,11 +359,26 @@ final class ResponseMonitor {
             boolean replies = owedReply.get(rank) || coordinates && reported[rank].length > 0;
             if ((isWitness || wantsReply || replies) && rank != ring.self() && !status.isGone(ring.id(rank))) {
                 Frame frame = ring.id().begin(context.newFrame(), MessageKind.PROBE);
-                new Probe(asks, wantsReply, isPartial, log.delivered(), own).write(frame);
+                new Probe(asks, wantsReply, isPartial, log.delivered(), contacts).write(frame);
                 context.send(ring.id(rank), frame);
             }
         }
         owedReply.clear();
+    }
+
+    /**
+     * Returns this member's contacts. In a small ring, a member that can't hear this one counts as late, so that a
+     * third member learns of that link even if it gets no report from its other end. Lateness is not passed back in
+     * this way.
+     */
+    private Contact[] contactsToReport() {
+        Contact[] contacts = own.clone();
+        for (int rank = 0; isSmall() && rank < contacts.length; rank++) {
+            if (contact(rank, ring.self()) == Contact.SILENT) {
+                contacts[rank] = Contact.LATE;
+            }
+        }
+        return contacts;
     }
 
     private void reset() {

@@ -56,6 +56,22 @@ class BypassTest {
         passes(sim);
     }
 
+    /** TCP sends as much without acknowledgements as each link's window allows, so the links fall silent in turn. */
+    @ParameterizedTest
+    @ValueSource(strings = {"b", "c"})
+    void deaf_member_is_bypassed_while_only_one_other_member_hears_it(String cutOff) {
+        ProtocolSim sim = started(idle(3));
+        sim.inject(new Fault.Cut("b", "a", 2_000));
+        sim.inject(new Fault.Cut("c", "a", 2_000));
+        sim.inject(new Fault.Cut("a", cutOff, 2_000));
+        sim.submit("a", Delivery.ATOMIC);
+
+        assertTrue(delivers(sim, "b", sim.submit("b", Delivery.ATOMIC), BYPASS_MILLIS));
+        run(sim, 3_000);
+        assertEquals(0, statistic(sim, "b", "ring.bypassed"));
+        passes(sim);
+    }
+
     @Test
     void an_idle_ring_sends_nothing_and_bypasses_nobody() {
         ProtocolSim sim = started(idle(3));
