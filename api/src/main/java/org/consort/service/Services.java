@@ -95,7 +95,7 @@ public interface Services {
     /**
      * Completes when this node's replica has loaded the service's state, and either serves or stands by while another
      * {@linkplain ServiceBuilder#release release} serves. Fails with an {@link IllegalStateException} if the group
-     * refuses the replica, if the replica would have to replay the calls of another release, or if the object has
+     * refuses the replica, if the replica waits for {@link #promote} or {@link #acceptReplay}, or if the object has
      * failed and has not started again. Fails with a {@link NotExecutedException} if this node leaves the group or has
      * left it.
      */

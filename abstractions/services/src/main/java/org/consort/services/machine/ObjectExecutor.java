@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.consort.service.Incremental;
-import org.consort.service.Replicated;
 import org.consort.service.Services;
 import org.consort.services.machine.CheckpointOutput.SavedState;
 import org.consort.spi.Blocking;
@@ -258,7 +257,8 @@ final class ObjectExecutor {
             incremental.takeChanges(out);
             return new StateChange(false, ByteBuffer.wrap(out.toByteArray()));
         }
-        ((Replicated) registered.object().get()).save(out);
+        registered.object().tryLoad(StateChange.MAX_BYTES);
+        registered.object().save(out);
         byte[] whole = out.toByteArray();
         boolean same = Arrays.equals(whole, lastWhole);
         lastWhole = whole;
@@ -286,6 +286,7 @@ final class ObjectExecutor {
      * @param mayBeTooLarge whether to measure the state first, so that a checkpoint that fails takes no memory
      */
     void save(long limitBytes, boolean mayBeTooLarge, Consumer<Saved> then) {
+        post("load the state", () -> registered.object().tryLoad(limitBytes));
         post("save the state", () -> {
             Saved saved = save(limitBytes, mayBeTooLarge);
             report(() -> then.accept(saved));
@@ -322,7 +323,7 @@ final class ObjectExecutor {
     }
 
     private SavedState saveTo(CheckpointOutput out) throws IOException {
-        ((Replicated) registered.object().get()).save(out);
+        registered.object().save(out);
         return out.finish();
     }
 
@@ -336,9 +337,21 @@ final class ObjectExecutor {
         boolean isIdle = !isRunning
                 || !registered.invoker().isRunningOnThisThread()
                         && Blocking.awaitUninterruptibly(idleAfterClose, WITHDRAWAL_NANOS);
-        return isIdle && !over && !hasFailed && executed.index() > checkpointIndex
-                ? Optional.of(save(limitBytes, false))
-                : Optional.empty();
+        if (!isIdle || over || hasFailed || executed.index() <= checkpointIndex) {
+            return Optional.empty();
+        }
+        Saved saved = save(limitBytes, false);
+        try {
+            registered.object().tryLoad(limitBytes);
+            return Optional.of(saved);
+        } catch (IOException | RuntimeException | Error e) {
+            registered.diverged().set(true);
+            // An OSGi service that is being unregistered can't supply an object, which says nothing about the state.
+            return Optional.of(
+                    e instanceof KeptEntriesException
+                            ? new Saved(saved.through(), Optional.empty(), Optional.of(e))
+                            : saved);
+        }
     }
 
     private boolean isStopped() {

@@ -70,13 +70,10 @@ final class ServiceConditions {
     }
 
     void showStandby(Optional<StandbyStatus> status) {
-        switch (status.map(StandbyStatus::state).orElse(StandbyStatus.State.WAITING)) {
-            case UNEXPECTED ->
-                raise(Topic.STANDBY, Kind.MODEL_DEGRADED, status.orElseThrow().message(), Optional.empty());
-            case UNCONFIRMED ->
-                raise(Topic.STANDBY, Kind.MODEL_FAILED, status.orElseThrow().message(), Optional.empty());
-            default -> clear(Topic.STANDBY);
-        }
+        status.filter(standby -> standby.state() == StandbyStatus.State.UNEXPECTED)
+                .ifPresentOrElse(
+                        standby -> raise(Topic.STANDBY, Kind.MODEL_DEGRADED, standby.message(), Optional.empty()),
+                        () -> clear(Topic.STANDBY));
     }
 
     /** Raises a condition while a rollout depends on the last replica of the serving release. */

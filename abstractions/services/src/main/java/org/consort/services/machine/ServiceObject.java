@@ -3,19 +3,25 @@ package org.consort.services.machine;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
 import org.consort.internal.ObjectNotes;
 import org.consort.service.Replicated;
 import org.consort.service.ServiceSpec;
+import org.consort.services.release.CollectionField;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The user's object of a replica. It makes sure that a loaded state keeps nothing of an earlier one: it takes a fresh
- * object from the supplier, or else checks that the only object can return to its initial state. Confined to the
- * object's executor.
+ * object from the supplier, or else checks that the only object can return to its initial state. It also checks that
+ * {@code load} removes the {@link InitialEntries}. Confined to the object's executor.
  */
 final class ServiceObject {
 
@@ -23,14 +29,21 @@ final class ServiceObject {
     private static final int INITIAL_STATE_BYTES = 1 << 20;
 
     private static final String INITIAL_STATE = "initial state";
+    private static final String INITIAL_SIZES = "initial sizes";
 
     private final ServiceSpec<?> spec;
+    private final InitialEntries entries;
 
     /** The object that the supplier made for the last load, if any. */
     private final AtomicReference<@Nullable Object> supplied;
 
+    /** Why {@code load} can't restore a state without the initial entries, once that has been seen. */
+    private Optional<String> fault = Optional.empty();
+
     ServiceObject(ServiceSpec<?> spec, ObjectProgress progress) {
         this.spec = spec;
+        this.entries =
+                new InitialEntries(spec.object(), spec.stateless() ? List.of() : CollectionField.allOf(spec.object()));
         this.supplied = progress.field("supplied", new AtomicReference<@Nullable Object>());
     }
 
@@ -44,11 +57,72 @@ final class ServiceObject {
         return supplied.get() != null;
     }
 
+    /** Saves the state, unless {@code load} is known to get it wrong. */
+    void save(OutputStream out) throws IOException {
+        refuseIfAtRisk();
+        if (spec.supplier().isEmpty() && !entries.isEmpty()) {
+            rememberInitialState();
+        }
+        ((Replicated) get()).save(out);
+    }
+
     void load(InputStream state) throws IOException {
+        replaceState(state);
+        entries.loaded(get());
+        refuseIfAtRisk();
+        tryLoad(Long.MAX_VALUE);
+    }
+
+    private void refuseIfAtRisk() throws IOException {
+        if (fault.isPresent() && !entries.atRisk(get()).isEmpty()) {
+            throw new KeptEntriesException(fault.get());
+        }
+    }
+
+    /**
+     * Makes the object load its own state, if this is the first state that shows whether {@code load} removes the
+     * initial entries of a field.
+     *
+     * @throws IOException if {@code load} fails or keeps the entries. The object then has a wrong state
+     */
+    void tryLoad(long limitBytes) throws IOException {
+        List<CollectionField> fields = entries.isEmpty() || fault.isPresent() ? List.of() : entries.atRisk(get());
+        Optional<Checkpoint> saved = fields.isEmpty() ? Optional.empty() : checkpoint(limitBytes);
+        if (saved.isEmpty()) {
+            return;
+        }
+        Map<String, Integer> sizes = sizes(fields, get());
+        ByteTally before = ByteTally.of((Replicated) get());
+        replaceState(saved.get().open());
+        Optional<String> kept = grownField(sizes);
+        if (kept.isPresent() && !ByteTally.of((Replicated) get()).equals(before)) {
+            fault = Optional.of("its load method keeps entries that the constructor has added to the field '"
+                    + kept.get() + "'. Clear that field in load");
+            throw new KeptEntriesException(fault.get());
+        }
+        entries.proven(fields);
+    }
+
+    private Optional<Checkpoint> checkpoint(long limitBytes) {
+        try {
+            CheckpointOutput out = new CheckpointOutput(limitBytes, true);
+            save(out);
+            List<Chunk> chunks = new ArrayList<>();
+            for (Deque<byte[]> pieces = out.finish().pieces(); !pieces.isEmpty(); ) {
+                chunks.add(Chunk.of(pieces.remove()));
+            }
+            return Optional.of(Checkpoint.of(0, 0, 0, chunks));
+        } catch (IOException | RuntimeException | Error e) {
+            // The object is unchanged, and its next checkpoint reports that it can't save.
+            return Optional.empty();
+        }
+    }
+
+    private void replaceState(InputStream state) throws IOException {
         unload();
         fresh().ifPresent(supplied::set);
         if (!isSupplied()) {
-            ObjectNotes.of(spec.object()).computeIfAbsent(INITIAL_STATE, key -> saveInitialState());
+            rememberInitialState();
         }
         ((Replicated) get()).load(state);
     }
@@ -63,6 +137,12 @@ final class ServiceObject {
                     "the supplier has not returned a Replicated " + spec.type().getName());
         }
         return made == spec.object() ? Optional.empty() : Optional.of(made);
+    }
+
+    private void rememberInitialState() {
+        Map<String, Object> notes = ObjectNotes.of(spec.object());
+        notes.computeIfAbsent(INITIAL_SIZES, key -> sizes(CollectionField.allOf(spec.object()), spec.object()));
+        notes.computeIfAbsent(INITIAL_STATE, key -> saveInitialState());
     }
 
     private Optional<byte[]> saveInitialState() {
@@ -87,13 +167,31 @@ final class ServiceObject {
         if (notes.get(INITIAL_STATE) instanceof Optional<?> note && note.orElse(null) instanceof byte[] initial) {
             Replicated object = (Replicated) spec.object();
             object.load(new ByteArrayInputStream(initial));
-            CheckpointOutput after = new CheckpointOutput(Long.MAX_VALUE, false);
-            object.save(after);
-            if (after.sizeBytes() > initial.length) {
-                throw new IOException("its load method keeps a part of the earlier state: after it has loaded "
-                        + initial.length + " bytes, it saves " + after.sizeBytes()
-                        + ". Clear the object in load, or register it with Services.replicateWith");
+            ByteTally after = ByteTally.of(object);
+            if (after.sizeBytes() > initial.length
+                    || (!after.equals(ByteTally.of(initial))
+                            && notes.get(INITIAL_SIZES) instanceof Map<?, ?> sizes
+                            && grownField(sizes).isPresent())) {
+                throw new KeptEntriesException(
+                        "its load method keeps a part of the earlier state: after it has loaded its"
+                                + " initial " + initial.length + " bytes, it saves " + after.sizeBytes()
+                                + " other bytes. Clear the object in load, or register it with Services.replicateWith");
             }
         }
+    }
+
+    private static Map<String, Integer> sizes(List<CollectionField> fields, Object object) {
+        return fields.stream()
+                .collect(Collectors.toMap(
+                        CollectionField::name, field -> field.entriesIn(object).size(), Math::max));
+    }
+
+    /** Returns the name of a field that has more entries than the given number. */
+    private Optional<String> grownField(Map<?, ?> sizes) {
+        return CollectionField.allOf(get()).stream()
+                .filter(field -> sizes.get(field.name()) instanceof Integer size
+                        && field.entriesIn(get()).size() > size)
+                .map(CollectionField::name)
+                .findFirst();
     }
 }

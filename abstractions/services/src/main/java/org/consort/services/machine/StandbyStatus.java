@@ -23,17 +23,14 @@ record StandbyStatus(State state, String message) {
         WAITING,
         /** The node is ready, but the rollout is not going as expected. */
         UNEXPECTED,
-        /** The node is not ready, so that a rollback waits for the operator. */
-        UNCONFIRMED,
         /** The replica's release is taking over the service from another release. */
         TAKING_OVER,
-        /** The replica's release should serve, but cannot obtain the state until an operator intervenes. */
+        /** The replica needs an operator before it can serve. The node is not ready, so that a rollout pauses. */
         BLOCKED
     }
 
-    /** Returns true if the application may start, which it must do to take the operator's command. */
     boolean isReady() {
-        return state == State.WAITING || state == State.UNEXPECTED || state == State.UNCONFIRMED;
+        return state == State.WAITING || state == State.UNEXPECTED;
     }
 
     /**
@@ -50,7 +47,7 @@ record StandbyStatus(State state, String message) {
         boolean isUnconfirmed = !wasWaiting && releases.needsConfirmation(replica);
         if (releases.isBlocked() && !service.hasUnsavedResults()) {
             return new StandbyStatus(
-                    isUnconfirmed ? State.UNCONFIRMED : State.UNEXPECTED,
+                    isUnconfirmed ? State.BLOCKED : State.UNEXPECTED,
                     "no replica serves. Start release '" + releases.current() + "' on any node. To continue with " + own
                             + " instead, " + howToPromote(service));
         } else if (releases.isBlocked()) {
@@ -72,7 +69,7 @@ record StandbyStatus(State state, String message) {
                                     + ". If both releases apply the same rules, give them the same name");
         } else if (isUnconfirmed) {
             return new StandbyStatus(
-                    State.UNCONFIRMED,
+                    State.BLOCKED,
                     own + " was here before release '" + releases.current() + "' took over, so this"
                             + " new node may only stand in for a lost one. Finish the rollout, or confirm the rollback: "
                             + howToPromote(service));

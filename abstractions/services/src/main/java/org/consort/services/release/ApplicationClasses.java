@@ -2,12 +2,17 @@ package org.consort.services.release;
 
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.net.JarURLConnection;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
@@ -55,6 +60,18 @@ final class ApplicationClasses {
 
     boolean contains(String name) {
         return folder.isEmpty() ? !name.contains("/") : name.startsWith(folder);
+    }
+
+    /** Returns the fields that the application's classes give an object, except for static and transient ones. */
+    List<Field> stateFields(Class<?> actual) {
+        List<Field> fields = new ArrayList<>();
+        for (Class<?> type = actual; contains(type); type = type.getSuperclass()) {
+            Arrays.stream(type.getDeclaredFields())
+                    .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                    .sorted(Comparator.comparing(Field::getName))
+                    .forEach(fields::add);
+        }
+        return fields;
     }
 
     /**

@@ -17,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.Currency;
 import java.util.Deque;
 import java.util.HashSet;
@@ -81,7 +80,7 @@ public final class FieldHashes {
         Deque<Owner> owners = new ArrayDeque<>(List.of(new Owner("this", object)));
         while (!owners.isEmpty()) {
             Owner owner = owners.remove();
-            for (Field field : hasher.fields(owner.object().getClass())) {
+            for (Field field : hasher.application.stateFields(owner.object().getClass())) {
                 String path = owner.path() + "." + field.getName();
                 boolean hasRoom = names.size() < MAX_FIELDS - 1 && path.length() <= MAX_NAME_CHARS;
                 String name = hasRoom ? path : "(further fields)";
@@ -128,17 +127,6 @@ public final class FieldHashes {
                 && !Modifier.isAbstract(base.getModifiers());
     }
 
-    private List<Field> fields(Class<?> actual) {
-        List<Field> fields = new ArrayList<>();
-        for (Class<?> type = actual; application.contains(type); type = type.getSuperclass()) {
-            Arrays.stream(type.getDeclaredFields())
-                    .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
-                    .sorted(Comparator.comparing(Field::getName))
-                    .forEach(fields::add);
-        }
-        return fields;
-    }
-
     private long hashField(Field field, Object owner, int depth) {
         try {
             field.setAccessible(true);
@@ -174,7 +162,7 @@ public final class FieldHashes {
 
     private long hashOwnObject(Object object, int depth) {
         long hash = hashClass(object);
-        for (Field field : fields(object.getClass())) {
+        for (Field field : application.stateFields(object.getClass())) {
             hash = combine(hash, hashField(field, object, depth));
         }
         return hash;
@@ -227,7 +215,7 @@ public final class FieldHashes {
     }
 
     /** Returns false for the clients of remote collections, whose elements change and may be slow to read. */
-    private static boolean isLocalCollection(Object value) {
+    static boolean isLocalCollection(Object value) {
         boolean isPlain = value instanceof AbstractCollection
                 || value instanceof AbstractMap
                 || value instanceof Serializable && (value instanceof Collection || value instanceof Map);

@@ -176,7 +176,8 @@ class DeploymentsTest extends InventoryFixture {
         assertServing("new");
         assertEquals(List.of(), cluster.nodes.get(1).kinds());
         assertCondition(2, Kind.MODEL_FAILED, "confirm the rollback");
-        cluster.settled(cluster.at(2).ready(NAME));
+        assertInstanceOf(
+                IllegalStateException.class, cluster.failure(cluster.at(2).ready(NAME)));
 
         cluster.settled(cluster.at(2).promote(NAME));
         assertServing("old");
