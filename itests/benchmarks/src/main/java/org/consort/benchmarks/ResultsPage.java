@@ -316,6 +316,7 @@ final class ResultsPage {
                 folder.resolve("performance.md"),
                 BEFORE.formatted(page.machine)
                         + SUMMARY.formatted(best)
+                        + FeatureSection.of(lines)
                         + (links.isEmpty() ? "" : LINKS + links)
                         + tables
                         + AFTER);

@@ -46,7 +46,7 @@ final class ServiceRows {
                 RpcPeer.toAll(stack, 1, Data::bytes));
         rows.one(
                 feature,
-                Input.touched("write %d records", sizes.batch()),
+                Input.touched("write %d records", sizes.batch()).nearLimit(),
                 Side.consort(this::writeRecords),
                 RpcPeer.toAll(stack, 1, ServiceRows::items));
         Side besideState = Side.consort(trial -> write(replicate(trial, trial.size()), small));
