@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consort.spi.replication.TypeArguments;
@@ -38,6 +39,8 @@ public final class ServiceInterface {
      * erased signature, so they are found too.
      */
     private final Map<String, String> signatures = new HashMap<>();
+
+    private final Map<Method, ServiceMethod> byCalled = new ConcurrentHashMap<>();
 
     /**
      * Finds the methods of an interface.
@@ -137,6 +140,11 @@ public final class ServiceInterface {
      * @throws IllegalArgumentException if it is not a method of this interface
      */
     public ServiceMethod method(Method called) {
+        ServiceMethod known = byCalled.get(called);
+        return known != null ? known : byCalled.computeIfAbsent(called, this::find);
+    }
+
+    private ServiceMethod find(Method called) {
         ServiceMethod method = methods.get(signatures.getOrDefault(erased(called), ""));
         if (method == null) {
             throw new IllegalArgumentException(called + " is not a method of " + type.getName());

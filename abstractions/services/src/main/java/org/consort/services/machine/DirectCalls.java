@@ -10,7 +10,6 @@ import org.consort.Messenger;
 import org.consort.NotExecutedException;
 import org.consort.OutcomeUnknownException;
 import org.consort.Registration;
-import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -75,7 +74,7 @@ final class DirectCalls {
     }
 
     private boolean isReadOfLeaver(PendingCall caller, MemberId target) {
-        return !caller.service().startsWith(ServiceSpec.ENDPOINT_PREFIX)
+        return !ServiceDescriptor.namesEndpoint(caller.service())
                 && machine.departures().hasAnnounced(target);
     }
 

@@ -283,7 +283,10 @@ final class Invoker {
             ServiceMethod method, ByteReader request, Optional<Instant> time, Optional<List<Components>> selected) {
         List<String> chain = new ArrayList<>(request.getList(CHAIN_LIMIT, ByteReader::getText));
         chain.add(service);
-        ByteBuffer in = ByteBuffer.wrap(request.getRaw(request.remaining()));
+        // The request is kept for a replay, so the application's own encoding gets a copy.
+        ByteBuffer in = encoding instanceof PlainEncoding
+                ? request.getRestView()
+                : ByteBuffer.wrap(request.getRaw(request.remaining()));
         List<Type> types = method.parameterTypes();
         @Nullable Object[] arguments = new Object[types.size()];
         for (int i = 0; i < arguments.length; i++) {

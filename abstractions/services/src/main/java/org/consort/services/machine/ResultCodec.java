@@ -10,7 +10,6 @@ import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.models.encoding.JsonTree;
 import org.consort.service.ServiceInvocationException;
-import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
@@ -201,7 +200,7 @@ final class ResultCodec {
             }
             case REFUSED -> throw new NotExecutedException(Outcome.Reason.REFUSED, in.getText());
             case THROWN ->
-                throw new ExceptionCodec(method, encoding, call.service().startsWith(ServiceSpec.ENDPOINT_PREFIX))
+                throw new ExceptionCodec(method, encoding, ServiceDescriptor.namesEndpoint(call.service()))
                         .read(in.getList(NAMES, ByteReader::getText), in.getText(), in);
             default -> throw new OutcomeUnknownException("it was executed, but its result can't be decoded here");
         }

@@ -23,7 +23,11 @@ record ServiceDescriptor(
 
     /** See {@link ServiceSpec#ENDPOINT_PREFIX}. */
     boolean isEndpoint() {
-        return !stateful && name.startsWith(ServiceSpec.ENDPOINT_PREFIX);
+        return !stateful && namesEndpoint(name);
+    }
+
+    static boolean namesEndpoint(String service) {
+        return service.startsWith(ServiceSpec.ENDPOINT_PREFIX);
     }
 
     /** Returns the reason why an object with the other descriptor cannot replicate this service, or empty if it can. */

@@ -26,7 +26,6 @@ import org.consort.View;
 import org.consort.models.ModelStateMachine;
 import org.consort.models.Responses;
 import org.consort.service.ServiceInfo;
-import org.consort.service.ServiceSpec;
 import org.consort.spi.ByteReader;
 import org.consort.spi.MalformedException;
 import org.consort.spi.model.Entry;
@@ -345,7 +344,7 @@ final class ServicesStateMachine extends ModelStateMachine<SavedServices> {
     private static EntryCodec.Refusal noSuchService(String service) {
         return new EntryCodec.Refusal(
                 Outcome.Reason.NO_SUCH_TARGET,
-                service.startsWith(ServiceSpec.ENDPOINT_PREFIX)
+                ServiceDescriptor.namesEndpoint(service)
                         ? "service '" + service + "' was withdrawn, or its node has left the group"
                         : "no member of the group has ever had a service '" + service + "'");
     }

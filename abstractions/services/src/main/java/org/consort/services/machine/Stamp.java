@@ -1,10 +1,10 @@
 package org.consort.services.machine;
 
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.time.Instant;
 import java.util.Optional;
 import org.consort.spi.ByteReader;
-import org.consort.spi.ByteWriter;
 
 /**
  * The time of a call, in front of its request. It is stored with the request, so a replay sees the same time. Requests
@@ -20,11 +20,12 @@ final class Stamp {
     private Stamp() {}
 
     static byte[] prepend(long millis, ByteBuffer request) {
-        return new ByteWriter(BYTES + request.remaining())
+        return ByteBuffer.allocate(BYTES + request.remaining())
+                .order(ByteOrder.LITTLE_ENDIAN)
                 .putInt(MARK)
                 .putLong(millis)
-                .putRaw(request)
-                .toBytes();
+                .put(request.duplicate())
+                .array();
     }
 
     /** Reads the stamp at the start of a request, if it has one. */
