@@ -1,5 +1,6 @@
 package org.consort.benchmarks;
 
+import java.net.InetAddress;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
 import java.nio.file.Path;
@@ -99,6 +100,7 @@ final class IdleMember {
                 // Disable port ranges, because the neighbouring ports belong to other groups.
                 stack.<TCPPING>findProtocol(TCPPING.class).setPortRange(0);
                 stack.<FD_SOCK2>findProtocol(FD_SOCK2.class)
+                        .setBindAddress(InetAddress.getLoopbackAddress())
                         .setOffset(2 * count)
                         .setPortRange(0);
                 if (index == 0) {

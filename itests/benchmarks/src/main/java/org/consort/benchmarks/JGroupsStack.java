@@ -90,11 +90,12 @@ public final class JGroupsStack {
     }
 
     static String detection(MemberLocation location) {
-        return location.fastDetection() ? """
-                <FD_SOCK2/><FD_ALL3 timeout="1s" interval="200"/><VERIFY_SUSPECT2 timeout="100ms"/>
+        String sockets = "<FD_SOCK2 bind_addr=\"" + location.host() + "\"/>";
+        return sockets + (location.fastDetection() ? """
+                <FD_ALL3 timeout="1s" interval="200"/><VERIFY_SUSPECT2 timeout="100ms"/>
                 """ : """
-                <FD_SOCK2/><FD_ALL3 timeout="40s" interval="5s"/><VERIFY_SUSPECT2 timeout="1.5s"/>
-                """;
+                <FD_ALL3 timeout="40s" interval="5s"/><VERIFY_SUSPECT2 timeout="1.5s"/>
+                """);
     }
 
     /**
