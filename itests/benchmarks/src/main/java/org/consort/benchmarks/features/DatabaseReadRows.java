@@ -50,7 +50,8 @@ final class DatabaseReadRows {
                 Side.of("the same without deletes", this::scanAfterDeletes).withSize(0));
         rows.one(
                 "db.submit",
-                Input.untouched("scan of 10 of %d rows", sizes.rows()),
+                Input.untouched("scan of 10 of %d rows", Math.min(Transaction.MAX_RANGE_ROWS, sizes.rows()))
+                        .nearLimit(),
                 Side.consort(this::scanInTransaction),
                 ConsortGroup.tinyMessages(1));
     }
@@ -112,11 +113,12 @@ final class DatabaseReadRows {
 
     private Operation scanAfterDeletes(Trial trial) throws Exception {
         FilledTable table = FilledTable.create(trial, trial.size() + 1, sizes.smallBytes());
-        if (trial.size() > 0) {
-            KeyRange allButLast = KeyRange.of(Key.of(0), Key.of(trial.size()));
+        for (long from = 0; from < trial.size(); from += Transaction.MAX_RANGE_ROWS) {
+            KeyRange range =
+                    KeyRange.of(Key.of(from), Key.of(Math.min(trial.size(), from + Transaction.MAX_RANGE_ROWS)));
             table.at(0)
                     .submit(Transaction.builder()
-                            .delete(table.name(), allButLast)
+                            .delete(table.name(), range)
                             .build())
                     .join();
         }
