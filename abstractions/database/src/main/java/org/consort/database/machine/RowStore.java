@@ -48,6 +48,9 @@ final class RowStore {
     private @Nullable RowVersion first;
     private @Nullable RowVersion last;
 
+    /** The unpublished versions that create or delete a row, which the tables' trees do not reflect yet. */
+    private List<RowVersion> changes = new ArrayList<>();
+
     RowStore(long revision, long floor, long ticks) {
         this.revision = revision;
         this.history = new WriteHistory(floor);
@@ -197,6 +200,9 @@ final class RowStore {
         if (commit != null) {
             first = null;
             last = null;
+            if (!changes.isEmpty()) {
+                updateTrees();
+            }
             history.add(commit);
             revision = at;
             if (!dropped.isEmpty()) {
@@ -204,6 +210,19 @@ final class RowStore {
                 old.forEach(history::leaveToPins);
                 old.clear();
             }
+        }
+    }
+
+    private void updateTrees() {
+        List<RowVersion> sorted = changes;
+        changes = new ArrayList<>();
+        sorted.sort(RowVersion.BY_ROW);
+        for (int start = 0, end = 0; start < sorted.size(); start = end) {
+            Table table = sorted.get(start).versions.table;
+            while (end < sorted.size() && sorted.get(end).versions.table == table) {
+                end++;
+            }
+            table.update(sorted.subList(start, end));
         }
     }
 
@@ -363,7 +382,11 @@ final class RowStore {
             unindex(before);
         }
         index(version);
-        versions.table.append(version);
+        version.previous = before;
+        versions.head = version;
+        if (before == null || before.isRow() != version.isRow()) {
+            changes.add(version);
+        }
         if (last == null) {
             first = version;
         } else {

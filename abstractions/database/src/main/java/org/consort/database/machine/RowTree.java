@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a table in key order, including the deleted rows that are still readable at earlier revisions. This is an
- * immutable B+ tree, and each node is itself a {@code RowTree}. Creating or deleting a row copies the path to its leaf.
+ * immutable B+ tree, and each node is itself a {@code RowTree}. Creating or deleting rows copies the paths to them.
  * Overwriting a row changes only its {@link RowVersions}.
  *
  * <p>Each node knows how many rows it has, and since which revision. So a reader skips the nodes that have only deleted
@@ -26,7 +26,7 @@ final class RowTree extends Keyed {
     /** The revision at which the group's thread reads the current rows. */
     static final long NOW = Long.MAX_VALUE;
 
-    static final RowTree EMPTY = new RowTree(new Keyed[0], 0, 0, 0);
+    static final RowTree EMPTY = nodeOf(new Keyed[0], 0);
 
     static final int MAX_ENTRIES = 32;
 
@@ -35,6 +35,8 @@ final class RowTree extends Keyed {
 
     /** Row versions in a leaf, and subtrees in any other node. Only {@link #EMPTY} has none. */
     private final Keyed[] entries;
+
+    private final AbbreviatedKeys abbreviated;
 
     /** The number of levels below this node. */
     private final int height;
@@ -45,9 +47,10 @@ final class RowTree extends Keyed {
     /** No row of this node was created or deleted after this revision. */
     private final long stableSince;
 
-    private RowTree(Keyed[] entries, int height, long rows, long stableSince) {
+    private RowTree(Keyed[] entries, AbbreviatedKeys abbreviated, int height, long rows, long stableSince) {
         super(entries.length == 0 ? RowVersion.NO_VALUE : entries[0].key);
         this.entries = entries;
+        this.abbreviated = abbreviated;
         this.height = height;
         this.rows = rows;
         this.stableSince = stableSince;
@@ -111,25 +114,56 @@ final class RowTree extends Keyed {
     // Writing
 
     /**
-     * Returns a tree that reflects the newest version of a row, and adds the row if it is absent.
+     * Returns a tree that reflects the rows that one log entry has created or deleted. It copies each node only once.
      *
-     * @param moreRows 1 if that version has created the row, -1 if it has deleted the row, and otherwise 0
+     * @param changes the newest versions of these rows, sorted by key and still linked to their previous versions
      */
-    RowTree with(RowVersions row, int moreRows, long revision) {
-        return rootOver(put(row, moreRows, revision).split());
+    RowTree with(List<RowVersion> changes) {
+        return rootOver(put(changes).split());
     }
 
-    private RowTree put(RowVersions row, int moreRows, long revision) {
-        Keyed[] changed;
-        if (height > 0) {
-            int index = childIndex(row.key);
-            changed =
-                    replaced(index, 1, child(index).put(row, moreRows, revision).split());
-        } else {
-            int index = search(row.key);
-            changed = index >= 0 ? entries : replaced(~index, 0, row);
+    private RowTree put(List<RowVersion> changes) {
+        long revision = Math.max(stableSince, changes.get(0).revision);
+        long count = rows;
+        if (height == 0) {
+            int added = 0;
+            for (RowVersion change : changes) {
+                count += Table.rowsOf(change) - Table.rowsOf(change.previous);
+                added += change.previous == null ? 1 : 0;
+            }
+            return derived(added == 0 ? entries : withNewRows(changes, added), count, revision);
         }
-        return new RowTree(changed, height, rows + moreRows, Math.max(stableSince, revision));
+        Keyed[] changed = entries;
+        // Going backwards keeps the indexes valid when a subtree splits.
+        for (int end = changes.size(), start; end > 0; end = start) {
+            int index = childIndex(changes.get(end - 1).versions.key);
+            start = index == 0 ? 0 : end - 1;
+            while (start > 0 && Arrays.compareUnsigned(changes.get(start - 1).versions.key, entries[index].key) >= 0) {
+                start--;
+            }
+            RowTree child = child(index).put(changes.subList(start, end));
+            count += child.rows - child(index).rows;
+            changed = replaced(changed, index, 1, child.split());
+        }
+        return derived(changed, count, revision);
+    }
+
+    /** Returns the entries of this leaf together with the rows that have no previous version. */
+    private Keyed[] withNewRows(List<RowVersion> changes, int added) {
+        Keyed[] merged = new Keyed[entries.length + added];
+        int copied = 0;
+        int inserted = 0;
+        for (RowVersion change : changes) {
+            if (change.previous == null) {
+                int index = ~search(change.versions.key);
+                assert index >= 0 : "a row without a previous version is in the tree";
+                System.arraycopy(entries, copied, merged, copied + inserted, index - copied);
+                merged[index + inserted++] = change.versions;
+                copied = index;
+            }
+        }
+        System.arraycopy(entries, copied, merged, copied + inserted, entries.length - copied);
+        return merged;
     }
 
     /** Returns a tree without a deleted row that can no longer be read. */
@@ -144,25 +178,29 @@ final class RowTree extends Keyed {
     private RowTree remove(RowVersions deleted) {
         if (height == 0) {
             int index = search(deleted.key);
-            return index >= 0 && entries[index] == deleted ? withEntries(replaced(index, 1)) : this;
+            return index >= 0 && entries[index] == deleted ? withEntries(replaced(entries, index, 1)) : this;
         }
         int index = childIndex(deleted.key);
         RowTree child = child(index).remove(deleted);
         if (child.entries.length >= MIN_ENTRIES) {
-            return withEntries(replaced(index, 1, child));
+            return withEntries(replaced(entries, index, 1, child));
         }
         return withEntries(
                 index == 0
-                        ? replaced(0, 2, merged(child, child(1)))
-                        : replaced(index - 1, 2, merged(child(index - 1), child)));
+                        ? replaced(entries, 0, 2, merged(child, child(1)))
+                        : replaced(entries, index - 1, 2, merged(child(index - 1), child)));
     }
 
     private RowTree withEntries(Keyed[] changed) {
-        return new RowTree(changed, height, rows, stableSince);
+        return derived(changed, rows, stableSince);
+    }
+
+    private RowTree derived(Keyed[] changed, long count, long revision) {
+        return new RowTree(changed, abbreviated.derived(entries, changed), height, count, revision);
     }
 
     /** Returns a copy of the entries in which {@code count} of them, from an index on, are replaced by others. */
-    private Keyed[] replaced(int index, int count, Keyed... others) {
+    private static Keyed[] replaced(Keyed[] entries, int index, int count, Keyed... others) {
         Keyed[] copy = new Keyed[entries.length - count + others.length];
         System.arraycopy(entries, 0, copy, 0, index);
         System.arraycopy(others, 0, copy, index, others.length);
@@ -175,7 +213,7 @@ final class RowTree extends Keyed {
     }
 
     private static Keyed[] merged(RowTree left, RowTree right) {
-        return nodesOf(left.replaced(left.entries.length, 0, right.entries), left.height);
+        return nodesOf(replaced(left.entries, left.entries.length, 0, right.entries), left.height);
     }
 
     private static RowTree rootOver(Keyed[] nodes) {
@@ -210,7 +248,7 @@ final class RowTree extends Keyed {
                 }
             }
         }
-        return new RowTree(entries, height, rows, stableSince);
+        return new RowTree(entries, AbbreviatedKeys.of(entries), height, rows, stableSince);
     }
 
     // Searching one node
@@ -245,20 +283,7 @@ final class RowTree extends Keyed {
 
     /** Returns the index of the entry with this key, or else the bitwise complement of its insertion point. */
     private int search(byte[] wanted) {
-        int low = 0;
-        int high = entries.length;
-        while (low < high) {
-            int middle = (low + high) >>> 1;
-            int order = Arrays.compareUnsigned(entries[middle].key, wanted);
-            if (order == 0) {
-                return middle;
-            } else if (order < 0) {
-                low = middle + 1;
-            } else {
-                high = middle;
-            }
-        }
-        return ~low;
+        return abbreviated.search(entries, wanted);
     }
 
     /** Iterates over a range. It looks for an element only when it is asked for one. */

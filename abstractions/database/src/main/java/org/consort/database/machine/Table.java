@@ -94,15 +94,9 @@ final class Table {
         return lease;
     }
 
-    /** Makes a version the newest one of its row, and adds the row to the table if it is the first. */
-    void append(RowVersion version) {
-        RowVersion before = version.versions.head;
-        version.previous = before;
-        version.versions.head = version;
-        int moreRows = rowsOf(version) - rowsOf(before);
-        if (before == null || moreRows != 0) {
-            tree = tree.with(version.versions, moreRows, version.revision);
-        }
+    /** See {@link RowTree#with}. */
+    void update(List<RowVersion> changes) {
+        tree = tree.with(changes);
     }
 
     /** Replaces all rows with the given rows, which must be sorted by key. */
@@ -191,7 +185,7 @@ final class Table {
         return new TableInfo(name, created, rows, bytes, quota);
     }
 
-    private static int rowsOf(@Nullable RowVersion version) {
+    static int rowsOf(@Nullable RowVersion version) {
         return version == null || !version.isRow() ? 0 : 1;
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,7 +40,8 @@ class RowCacheTest {
         List<RowVersions> rows = IntStream.range(0, count)
                 .mapToObj(number -> new RowVersions(table, ("key/" + number).getBytes(StandardCharsets.US_ASCII)))
                 .toList();
-        rows.forEach(row -> table.append(RowVersion.put(row, new RowStore.Draft(new byte[0], 2, null))));
+        rows.forEach(row -> row.head = RowVersion.put(row, new RowStore.Draft(new byte[0], 2, null)));
+        table.load(rows.stream().sorted(Comparator.comparing(row -> row.key, Keyed.KEY_ORDER)).toList());
         return rows;
     }
 }

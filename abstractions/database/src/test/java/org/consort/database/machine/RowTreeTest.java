@@ -2,7 +2,10 @@ package org.consort.database.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.sun.management.ThreadMXBean;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -101,6 +104,24 @@ class RowTreeTest {
 
         assertSame(RowTree.EMPTY, table.rows());
         assertEquals(0, store.history().versionCount());
+    }
+
+    @Test
+    void entry_with_many_rows_does_not_copy_a_path_for_each() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        store.history().limit(Limits.HISTORY_BYTES);
+        long bytesPerRow = 0;
+        // The first entry builds the tree, and loads classes.
+        for (int offset = 0; offset < 2; offset++) {
+            long before = threads.getCurrentThreadAllocatedBytes();
+            for (int i = 0; i < KEYS; i++) {
+                write(2 * i + offset, true);
+            }
+            store.publish(at++);
+            bytesPerRow = (threads.getCurrentThreadAllocatedBytes() - before) / KEYS;
+        }
+
+        assertTrue(bytesPerRow < 512, bytesPerRow + " bytes for each row");
     }
 
     @Test
