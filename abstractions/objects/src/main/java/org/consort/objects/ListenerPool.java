@@ -1,5 +1,6 @@
 package org.consort.objects;
 
+
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -17,6 +18,9 @@ import org.slf4j.Logger;
  * A thread pool for the application's listeners, which may block. It stays within its usual number of threads as long
  * as calls keep completing. If hardly any call completes, the running calls may be hung or waiting for queued calls, so
  * the pool adds threads, up to {@value #MAX_THREADS}. Thread-safe.
+ *
+ * <p>Workers start one at a time: a worker that takes a task and leaves others in the queue starts the next worker. So
+ * a task does not wait for one that blocks, and a burst of brief tasks wakes few threads.
  */
 final class ListenerPool {
 
@@ -40,12 +44,15 @@ final class ListenerPool {
 
     private static final Logger LOG = PlainTextLogger.of(ListenerPool.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final int STARTING = 2 * MAX_THREADS;
 
     private final int usualThreads;
     private final Executor threads;
     private final Consumer<Runnable> timer;
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    /** The number of workers, plus {@link #STARTING} for each one that has not looked at the queue yet. */
     private final AtomicInteger workers = new AtomicInteger();
+
     private final AtomicLong ended = new AtomicLong();
     private final AtomicBoolean isWatching = new AtomicBoolean();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
@@ -92,14 +99,9 @@ final class ListenerPool {
         serveQueue();
     }
 
-    /**
-     * Runs tasks that are usually brief. They share one thread, and get more threads only if some are still queued at
-     * the next check.
-     */
-    void executeAll(List<Runnable> brief) {
-        tasks.addAll(brief);
+    void executeAll(List<Runnable> more) {
+        tasks.addAll(more);
         serveQueue();
-        watch();
     }
 
     /**
@@ -107,7 +109,7 @@ final class ListenerPool {
      * thread.
      */
     boolean isContended() {
-        return workers.get() >= usualThreads && !tasks.isEmpty();
+        return workerCount() >= usualThreads && !tasks.isEmpty();
     }
 
     /** Returns a trigger that runs a task on one thread at a time. Triggers during a run cause one more run. */
@@ -135,34 +137,50 @@ final class ListenerPool {
         long seen = triggers.get();
         call(task);
         if (triggers.addAndGet(-seen) > 0) {
-            // Queue the next run without starting a worker. This worker will take it, unless it blocks in another task
-            // first, which the stall check detects.
+            // This worker returns to the queue next, so no other has to be started.
             queueRun(task, triggers);
-            watch();
         }
+    }
+
+    private int workerCount() {
+        return workers.get() % STARTING;
     }
 
     private void serveQueue() {
-        if (!tasks.isEmpty() && !addWorker(usualThreads)) {
-            watch();
+        while (!tasks.isEmpty()) {
+            int now = workers.get();
+            if (now % STARTING >= usualThreads) {
+                watch();
+                return;
+            } else if (now >= STARTING) {
+                return;
+            } else if (workers.compareAndSet(now, now + 1 + STARTING)) {
+                startWorker();
+                return;
+            }
         }
     }
 
-    private boolean addWorker(int limit) {
-        if (workers.getAndUpdate(count -> count < limit ? count + 1 : count) >= limit) {
-            return false;
-        }
+    /** Starts a worker that has been counted. Returns false if the JVM has no thread for it. */
+    private boolean startWorker() {
         try {
             threads.execute(this::work);
             return true;
         } catch (OutOfMemoryError noThread) {
-            workers.decrementAndGet();
+            workers.addAndGet(-1 - STARTING);
+            watch();
             return false;
         }
     }
 
     private void work() {
+        workers.addAndGet(-STARTING);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            try {
+                serveQueue();
+            } catch (OutOfMemoryError e) {
+                // The task has left the queue, so it must run. This worker serves the others afterwards.
+            }
             call(task);
             ended.incrementAndGet();
         }
@@ -183,22 +201,19 @@ final class ListenerPool {
     }
 
     private void check(long endedBefore) {
-        // First grow to the usual number of threads, because tasks that were expected to be brief may be slow.
-        for (int i = 0; i < THREADS && !tasks.isEmpty(); i++) {
-            addWorker(usualThreads);
-        }
         for (int i = 0; i < THREADS / 2 && ended.get() - endedBefore < MIN_CALLS && !tasks.isEmpty(); i++) {
-            if (!addWorker(MAX_THREADS) && !hasWarned.getAndSet(true)) {
+            if (!addExtraWorker() && !hasWarned.getAndSet(true)) {
                 LOG.warn(
                         "CONSORT-O107 {} listeners of distributed objects are blocked, and the others wait for a thread",
-                        workers.get());
+                        workerCount());
             }
         }
         isWatching.set(false);
         serveQueue();
-        if (!tasks.isEmpty()) {
-            // Schedule another check, because one more worker may not be enough for all queued tasks.
-            watch();
-        }
+    }
+
+    private boolean addExtraWorker() {
+        int before = workers.getAndUpdate(now -> now % STARTING < MAX_THREADS ? now + 1 + STARTING : now);
+        return before % STARTING < MAX_THREADS && startWorker();
     }
 }

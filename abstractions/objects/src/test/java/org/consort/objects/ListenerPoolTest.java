@@ -5,15 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests how the listener pool grows. The tests decide when the pool's threads and its timer run. A thread that the test
- * does not run simulates a thread that is blocked in a listener.
+ * Tests how the listener pool grows. The tests decide when the pool's threads and its timer run. A task that runs
+ * another thread simulates a listener that is blocked meanwhile.
  */
 class ListenerPoolTest {
 
@@ -21,8 +20,16 @@ class ListenerPoolTest {
     private final Deque<Runnable> timers = new ArrayDeque<>();
     private final ListenerPool pool = new ListenerPool(ListenerPool.THREADS, threads::add, timers::add);
 
+    /** Queues a task that runs an action while all other usual threads are blocked. */
+    private void whileOthersAreBlocked(Runnable action) {
+        IntStream.range(1, ListenerPool.THREADS)
+                .forEach(i -> pool.execute(() -> threads.get(i).run()));
+        pool.execute(action);
+    }
+
     @Test
     void pool_does_not_grow_while_listener_calls_keep_completing() {
+        whileOthersAreBlocked(() -> {});
         for (int check = 0; check < 100; check++) {
             IntStream.range(0, ListenerPool.MIN_CALLS).forEach(i -> pool.execute(() -> {}));
             pool.execute(() -> timers.remove().run());
@@ -35,37 +42,33 @@ class ListenerPoolTest {
 
     @Test
     void pool_grows_up_to_its_limit_while_all_listeners_are_blocked() {
-        IntStream.range(0, 10_000).forEach(i -> pool.execute(() -> {}));
+        whileOthersAreBlocked(
+                () -> IntStream.range(0, 1000).forEach(i -> timers.remove().run()));
+        pool.execute(() -> {});
 
-        IntStream.range(0, 1000).forEach(i -> timers.remove().run());
+        threads.get(0).run();
 
         assertEquals(ListenerPool.MAX_THREADS, threads.size());
     }
 
     @Test
-    void short_tasks_share_one_thread_and_get_more_threads_while_they_are_stalled() {
-        List<Runnable> brief = new ArrayList<>(Collections.nCopies(ListenerPool.MIN_CALLS, () -> {}));
-        // The first check finds enough progress. The second finds a stall.
-        brief.add(() -> IntStream.range(0, 2).forEach(i -> timers.remove().run()));
-        brief.add(() -> {});
-        pool.executeAll(brief);
-        assertEquals(1, threads.size());
+    void burst_of_brief_tasks_starts_one_thread_besides_the_one_that_runs_them() {
+        IntStream.range(0, 1000).forEach(i -> pool.execute(() -> {}));
 
         threads.get(0).run();
 
-        assertTrue(threads.size() > ListenerPool.THREADS / 2, threads.size() + " threads");
+        assertEquals(2, threads.size());
     }
 
     @Test
-    void short_tasks_still_queued_at_a_progress_check_get_the_default_number_of_threads() {
-        List<Runnable> brief = new ArrayList<>(Collections.nCopies(ListenerPool.MIN_CALLS, () -> {}));
-        brief.add(() -> timers.remove().run());
-        brief.add(() -> {});
-        pool.executeAll(brief);
+    void task_behind_blocked_ones_gets_a_thread_without_a_check() {
+        List<Integer> threadsAtItsStart = new ArrayList<>();
+        whileOthersAreBlocked(() -> threadsAtItsStart.add(threads.size()));
 
         threads.get(0).run();
 
-        assertEquals(ListenerPool.THREADS, threads.size());
+        assertEquals(List.of(ListenerPool.THREADS), threadsAtItsStart);
+        assertTrue(timers.isEmpty());
     }
 
     @Test
