@@ -10,12 +10,11 @@ import java.util.function.Predicate;
 import org.consort.Outcome;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
-import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls a function of the application for each row of a table, and sends the resulting writes in batches. The function
+ * Calls a function of the application for rows of a table, and sends the resulting writes in batches. The function
  * can't tell the difference from single writes, because the pending writes are sent as soon as it uses the table. So
  * {@code removeIf(key -> map.size() > 100)} leaves 100 entries. Not thread-safe.
  */
@@ -47,13 +46,12 @@ final class BulkUpdate {
     }
 
     /**
-     * Updates all rows, and returns true if any was written. If the function throws, its earlier writes take effect.
+     * Updates the given rows, and returns true if any was written. If the function throws, its earlier writes take effect.
      *
      * @param function returns a {@linkplain WriteBatch.Write#ifUnchanged conditional write}, or empty to skip the row
      * @param retry is called for a row whose condition did not hold, and returns true if it has written the row
      */
-    static boolean run(Table table, Function<Row, Optional<WriteBatch.Write>> function, Predicate<Key> retry) {
-        Iterator<Row> rows = table.rows(KeyRange.all());
+    static boolean run(Table table, Iterator<Row> rows, Function<Row, Optional<WriteBatch.Write>> function, Predicate<Key> retry) {
         BulkUpdate update = new BulkUpdate(table, retry);
         try {
             rows.forEachRemaining(row -> update.call(function, row).ifPresent(update::add));

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * database's history no longer reaches back that far, it continues with the current entries. Values are copies.
  *
  * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear}, {@link #replaceAll}, the
- * views' {@code removeIf} and asynchronous writes share entries. {@code compute} and {@code merge} call their function
+ * views' {@code removeIf}, {@code removeAll} and {@code retainAll}, and asynchronous writes share entries. {@code compute} and {@code merge} call their function
  * on the caller's thread. After a conflict, the writers of that key take turns, and the function runs again. If the
  * function writes that key, that write throws {@link IllegalStateException}. Bulk operations are not atomic. If the
  * codec can't decode the previous value, {@code put} and {@code remove} throw after they have written. {@code compute},
@@ -388,6 +388,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         BiFunction<K, V, V> checked = (key, old) -> requireNonNull(function.apply(key, old));
         BulkUpdate.run(
                 table,
+                table.rows(KeyRange.all()),
                 // The iterator shows an earlier revision, so its row is more likely to cause a conflict.
                 listed -> table.get(listed.key(), Deadline.forRequest()).map(row -> replacement(row, checked)),
                 key -> computeIfPresent(encoding.key(key), checked) != null);

@@ -6,6 +6,7 @@ import java.util.AbstractCollection;
 import java.util.AbstractMap.SimpleEntry;
 import java.util.AbstractSet;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Map.Entry;
@@ -44,6 +45,11 @@ final class MapViews<K, V> {
             public boolean remove(Object key) {
                 return map.remove(key) != null;
             }
+
+            @Override
+            Optional<Row> find(Object key) {
+                return findRow(key);
+            }
         };
     }
 
@@ -60,6 +66,13 @@ final class MapViews<K, V> {
             @Override
             public boolean remove(Object other) {
                 return other instanceof Entry<?, ?> entry && map.remove(entry.getKey(), entry.getValue());
+            }
+
+            @Override
+            Optional<Row> find(Object other) {
+                return other instanceof Entry<?, ?> entry
+                        ? findRow(entry.getKey()).filter(encoding.hasValue(entry.getValue()))
+                        : Optional.empty();
             }
         };
     }
@@ -84,6 +97,18 @@ final class MapViews<K, V> {
             @Override
             public boolean removeIf(Predicate<? super V> filter) {
                 return removeRows(row -> filter.test(encoding.value(row)));
+            }
+
+            @Override
+            public boolean removeAll(Collection<?> values) {
+                requireNonNull(values, "values");
+                return removeMatches(row -> values.contains(encoding.value(row)), MapViews.this::removeEntry);
+            }
+
+            @Override
+            public boolean retainAll(Collection<?> values) {
+                requireNonNull(values, "values");
+                return removeMatches(row -> !values.contains(encoding.value(row)), MapViews.this::removeEntry);
             }
 
             @Override
@@ -127,6 +152,34 @@ final class MapViews<K, V> {
         @Override
         public boolean removeIf(Predicate<? super E> filter) {
             return removeRows(row -> filter.test(element.apply(row)));
+        }
+
+        /** Returns the row of an element in this node's replica. */
+        abstract Optional<Row> find(Object wanted);
+
+        /** Iterates over the smaller of the two collections, as the inherited method does. */
+        @Override
+        public boolean removeAll(Collection<?> others) {
+            int count = others.size();
+            table.catchUp();
+            if (table.count(KeyRange.all()) <= count) {
+                return removeMatches(row -> others.contains(element.apply(row)), this::removeElement);
+            }
+            Map<Key, Object> found = new HashMap<>();
+            Iterator<Row> rows = others.stream()
+                    .flatMap(other -> find(other).filter(row -> found.putIfAbsent(row.key(), other) == null).stream())
+                    .iterator();
+            return removeRows(rows, row -> true, key -> remove(requireNonNull(found.get(key))));
+        }
+
+        @Override
+        public boolean retainAll(Collection<?> others) {
+            requireNonNull(others, "others");
+            return removeMatches(row -> !others.contains(element.apply(row)), this::removeElement);
+        }
+
+        private boolean removeElement(Row row) {
+            return remove(element.apply(row));
         }
 
         @Override
@@ -193,16 +246,38 @@ final class MapViews<K, V> {
 
     /** Removes the rows that match the predicate. Skips a row that is written between the test and the removal. */
     private boolean removeRows(Predicate<Row> matches) {
+        return removeRows(table.rows(KeyRange.all()), matches, written -> false);
+    }
+
+    /** Removes the rows that match the predicate. A row that is written meanwhile is tested again, and removed singly. */
+    private boolean removeMatches(Predicate<Row> matches, Predicate<Row> remove) {
+        return removeRows(
+                table.rows(KeyRange.all()),
+                matches,
+                key -> table.get(key, Deadline.forRequest()).filter(matches.and(remove)).isPresent());
+    }
+
+    private boolean removeRows(Iterator<Row> rows, Predicate<Row> matches, Predicate<Key> retry) {
         return BulkUpdate.run(
                 table,
+                rows,
                 row -> Optional.of(row)
                         .filter(matches)
                         .map(match -> WriteBatch.Write.ifUnchanged(
                                 table, row, Transaction.builder().delete(table.name(), row.key()), 0)),
-                written -> false);
+                retry);
     }
 
-    /** Like {@link #removeRows}, but stops after one removal. */
+    private boolean removeEntry(Row row) {
+        return map.remove(encoding.key(row.key()), encoding.value(row));
+    }
+
+    private Optional<Row> findRow(Object key) {
+        Key row = encoding.key(key);
+        return encoding.checkedIfAbsent(row, table.get(row, Deadline.forRequest()));
+    }
+
+    /** Like {@link #removeRows(Predicate)}, but stops after one removal. */
     private boolean removeFirst(Predicate<Row> matches) {
         return table.scan(KeyRange.all())
                 .filter(matches)

@@ -17,10 +17,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.consort.Group;
 import org.consort.OutcomeUnknownException;
@@ -116,6 +118,65 @@ class BulkWritesTest {
         before = commits();
         map.keySet().removeIf(key -> !other.containsKey(key));
         assertEquals(1, commits() - before, "reading another map does not end a batch");
+    }
+
+    @Test
+    void remove_all_and_retain_all_of_each_view_write_one_batch() {
+        Map<String, Integer> half = entries(300);
+        Map<String, Integer> more = entries(1_000);
+        List<Predicate<Map<String, Integer>>> calls = List.of(
+                any -> any.keySet().removeAll(half.keySet()),
+                any -> any.keySet().removeAll(more.keySet()),
+                any -> any.keySet().removeAll(List.of("10001", "absent", "10001", "10002")),
+                any -> any.keySet().retainAll(half.keySet()),
+                any -> any.entrySet().removeAll(half.entrySet()),
+                any -> any.entrySet().removeAll(more.entrySet()),
+                any -> any.entrySet().removeAll(Map.of("10001", 1, "10002", -1).entrySet()),
+                any -> any.entrySet().retainAll(half.entrySet()),
+                any -> any.values().removeAll(half.values()),
+                any -> any.values().retainAll(half.values()));
+        for (var call : calls) {
+            Map<String, Integer> expected = entries(600);
+            map.putAll(expected);
+            long before = commits();
+
+            assertEquals(call.test(expected), call.test(map));
+            assertFalse(call.test(map));
+
+            assertEquals(expected, new HashMap<>(map));
+            assertEquals(1, commits() - before);
+        }
+    }
+
+    @Test
+    void remove_all_of_a_few_keys_does_not_read_the_other_entries() {
+        map.putAll(entries(10));
+        Set<String> keys = new TreeSet<>(Set.of("10001")) {
+            @Override
+            public boolean contains(Object key) {
+                throw new AssertionError("the entry of " + key + " was read");
+            }
+        };
+
+        assertTrue(map.keySet().removeAll(keys));
+    }
+
+    @Test
+    void retain_all_tests_an_entry_again_that_is_written_after_its_test() {
+        map.putAll(entries(3));
+        Set<Integer> kept = new TreeSet<>(Set.of(2)) {
+            @Override
+            public boolean contains(Object value) {
+                if (value.equals(2) && Caller.start(() -> map.replace("10000", 0, 7)).join()) {
+                    Caller.start(() -> map.put("10001", 2)).join();
+                }
+                return super.contains(value);
+            }
+        };
+
+        assertTrue(map.values().retainAll(kept));
+
+        assertEquals(Map.of("10001", 2, "10002", 2), new HashMap<>(map));
     }
 
     @Test

@@ -4,8 +4,11 @@ import com.hazelcast.map.IMap;
 import java.io.Serializable;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.consort.objects.DistributedMap;
 import org.consort.processes.Await;
 
@@ -75,6 +78,11 @@ final class MapWriteRows {
                 Input.touched("%d entries", sizes.batch()),
                 Side.consort(MapWriteRows::removeIf),
                 Side.of("Hazelcast IMap.removeAll", MapWriteRows::removeAllFromHazelcast));
+        rows.one(
+                "map.putAll+removeAll",
+                Input.touched("%d keys", sizes.batch()),
+                Side.consort(MapWriteRows::removeKeys),
+                Side.of("Hazelcast IMap.executeOnKeys", MapWriteRows::removeKeysFromHazelcast));
     }
 
     private static Operation putRecord(Maps kind, Trial trial) throws Exception {
@@ -171,6 +179,34 @@ final class MapWriteRows {
         return (caller, round) -> {
             Maps.put(map, trial.size(), key -> 0L);
             map.removeAll(entry -> entry.getValue() == 0);
+        };
+    }
+
+    /** Returns the keys that {@link Maps#put} writes, after adding another entry that is to stay. */
+    private static Set<Integer> keysBesideAnother(Map<Integer, Long> map, int count) {
+        map.put(-1, 0L);
+        return IntStream.range(0, count).boxed().collect(Collectors.toSet());
+    }
+
+    private static Operation removeKeys(Trial trial) throws Exception {
+        Map<Integer, Long> map = Maps.consort(trial, Long.class).at(0);
+        Set<Integer> keys = keysBesideAnother(map, trial.size());
+        return (caller, round) -> {
+            Maps.put(map, trial.size(), key -> 0L);
+            map.keySet().removeAll(keys);
+        };
+    }
+
+    /** The key set of an {@code IMap} is a copy, so an entry processor removes the keys. */
+    private static Operation removeKeysFromHazelcast(Trial trial) throws Exception {
+        IMap<Integer, Long> map = HazelcastPeer.<Long>map(trial).at(0);
+        Set<Integer> keys = keysBesideAnother(map, trial.size());
+        return (caller, round) -> {
+            Maps.put(map, trial.size(), key -> 0L);
+            map.executeOnKeys(keys, entry -> {
+                entry.setValue(null);
+                return null;
+            });
         };
     }
 }
