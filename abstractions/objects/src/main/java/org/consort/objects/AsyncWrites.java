@@ -13,6 +13,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consort.Group;
@@ -29,7 +30,7 @@ import org.consort.spi.ThreadRole;
 /**
  * The asynchronous writes of a session. Each table has a queue, and only one {@link WriteBatch} from that queue is in
  * progress at a time. So a write that must be sent again, because the group was busy or the table was missing, is not
- * overtaken.
+ * overtaken. The messages of topics are sent as a {@link MessageBatch} instead.
  *
  * <p>A write that has to wait for the {@linkplain Turns turn} of its row moves to a separate queue for that row, as do
  * all later writes to the row. The writes to other rows continue, since the holder of the turn may be waiting for them.
@@ -86,6 +87,10 @@ final class AsyncWrites {
 
         int bytes() {
             return WRITE_BYTES + write.bytes();
+        }
+
+        boolean isMessage() {
+            return table.name().equals(Topic.TABLE);
         }
 
         QueueId rowQueue() {
@@ -146,7 +151,7 @@ final class AsyncWrites {
 
     /** Queues a write and returns its future, or returns empty if there is no room. */
     private <T> Optional<CompletableFuture<T>> tryAdd(Pending<T> pending) {
-        boolean isRepeat = !pending.write().isAddition() && unsettled.containsKey(pending.rowQueue());
+        boolean isRepeat = !pending.write().isAddition() && !pending.isMessage() && unsettled.containsKey(pending.rowQueue());
         // A caller that can't wait would lose its write, so only the memory limits it.
         boolean mustWait = isRepeat
                 && repeats.get() >= REPEATS_LIMIT
@@ -228,7 +233,11 @@ final class AsyncWrites {
         ListenerPool.WRITERS.execute(() -> take(id).ifPresent(writes -> {
             try {
                 while (!writes.isEmpty()) {
-                    sendBatch(writes, id.row().isPresent());
+                    if (writes.getFirst().isMessage()) {
+                        sendMessages(writes);
+                    } else {
+                        sendBatch(writes, id.row().isPresent());
+                    }
                 }
             } finally {
                 sendSoon(id);
@@ -271,20 +280,38 @@ final class AsyncWrites {
                 break;
             }
         }
-        try {
-            if (isRowQueue) {
-                batch.send(outcomes -> complete(sent, outcomes));
-            } else {
-                batch.sendWithoutWaiting(outcomes -> complete(sent, outcomes));
-            }
-        } catch (RuntimeException | Error e) {
-            sent.forEach(pending -> fail(pending, new OutcomeUnknownException("the write failed: " + e, e)));
-            return;
-        }
+        send(sent, isRowQueue ? batch::send : batch::sendWithoutWaiting);
         if (!sent.isEmpty()) {
             Pending<?> waiting = sent.removeFirst();
             add(waiting.rowQueue(), waiting);
             sent.descendingIterator().forEachRemaining(writes::addFirst);
+        }
+    }
+
+    /** Like {@link #sendBatch}, for messages. Those that have to be sent again return to the head of the queue. */
+    private void sendMessages(Deque<Pending<?>> messages) {
+        Table table = messages.getFirst().table();
+        Deque<Pending<?>> sent = new ArrayDeque<>();
+        int bytes = 0;
+        while (!messages.isEmpty() && sent.size() < MessageBatch.LIMIT && bytes < WriteBatch.LIMIT_BYTES) {
+            Pending<?> message = messages.removeFirst();
+            refusal(message).ifPresentOrElse(refusal -> fail(message, refusal), () -> sent.add(message));
+            bytes += message.write().bytes();
+        }
+        if (!sent.isEmpty()) {
+            send(sent, receiver -> receiver.accept(
+                    MessageBatch.send(table, sent.stream().map(Pending::write).toList())));
+            sent.descendingIterator().forEachRemaining(messages::addFirst);
+        }
+    }
+
+    /** Sends writes, and removes those that get an outcome. */
+    private void send(Deque<Pending<?>> sent, Consumer<Consumer<List<Outcome<Optional<Row>>>>> batch) {
+        try {
+            batch.accept(outcomes -> complete(sent, outcomes));
+        } catch (RuntimeException | Error e) {
+            sent.forEach(pending -> fail(pending, new OutcomeUnknownException("the write failed: " + e, e)));
+            sent.clear();
         }
     }
 

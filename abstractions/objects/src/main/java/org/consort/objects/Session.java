@@ -52,7 +52,7 @@ final class Session {
     private Session(Group group) {
         this.group = group;
         this.database = ExtendedDatabase.of(group.get(Database.class));
-        this.readPoints = new ReadPoints<>(() -> database.catchUp(ListenerPool.READERS::execute));
+        this.readPoints = new ReadPoints<>(database::catchUp, ListenerPool.READERS::execute);
         this.lockQueues = new LockQueues(this::members);
         this.lease = new MembershipLease(this, group);
     }
@@ -132,24 +132,28 @@ final class Session {
     <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
         Threads.checkMayWait();
         for (long pauseNanos = FIRST_PAUSE_NANOS; ; pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS)) {
-            CompletableFuture<Outcome<T>> answer = Outcome.of(request.get());
-            try {
-                await(answer, deadline);
-            } finally {
-                if (!answer.isDone()) {
-                    answer.cancel(false);
-                }
-            }
-            if (answer.isCancelled()) {
-                return new Outcome.Unknown<>("group '" + group.name() + "' did not answer within "
-                        + TimeUnit.NANOSECONDS.toMillis(deadline.elapsedNanos()) + " ms; this node is "
-                        + group.state() + " " + group.stateDetail());
-            }
-            Outcome<T> outcome = Blocking.join(answer);
+            Outcome<T> outcome = outcome(Outcome.of(request.get()), deadline);
             if (outcome instanceof Outcome.Unknown || !isTransient(outcome) || !pause(pauseNanos, deadline)) {
                 return outcome;
             }
         }
+    }
+
+    /** Waits for the answer to a request. When the deadline passes, cancels it and returns an unknown outcome. */
+    <T> Outcome<T> outcome(CompletableFuture<Outcome<T>> answer, Deadline deadline) {
+        try {
+            await(answer, deadline);
+        } finally {
+            if (!answer.isDone()) {
+                answer.cancel(false);
+            }
+        }
+        if (answer.isCancelled()) {
+            return new Outcome.Unknown<>("group '" + group.name() + "' did not answer within "
+                    + TimeUnit.NANOSECONDS.toMillis(deadline.elapsedNanos()) + " ms; this node is "
+                    + group.state() + " " + group.stateDetail());
+        }
+        return Blocking.join(answer);
     }
 
     /** Reads this node's replica. If the node currently has no replica, retries until the deadline. */

@@ -3,7 +3,9 @@ package org.consort.objects;
 import static java.util.Objects.requireNonNull;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.consort.Group;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
@@ -21,6 +23,8 @@ import org.consort.database.Transaction;
  * @param <T> the type of the messages
  */
 public final class Topic<T> {
+
+    static final String TABLE = "objects.topics";
 
     /**
      * The time to live of a message's row. It can be minimal, because subscribers read messages from the database's
@@ -60,7 +64,7 @@ public final class Topic<T> {
 
     /** Returns the group's topic with the given name. */
     public static <T> Topic<T> of(Group group, String name, Codec<T> codec) {
-        return new Topic<>(Table.of(group, "objects.topics"), Table.key(name), codec);
+        return new Topic<>(Table.of(group, TABLE), Table.key(name), codec);
     }
 
     /** Returns a view whose writes are {@linkplain DistributedMap#unfenced not fenced}. */
@@ -70,8 +74,31 @@ public final class Topic<T> {
 
     /** Publishes a message. Returns as soon as the group has ordered the message, without waiting for subscribers. */
     public void publish(T message) {
-        byte[] bytes = codec.encode(requireNonNull(message, "message"));
-        table.commit(Transaction.builder().put(table.name(), key, bytes, ROW_LIFETIME));
+        Transaction.Builder steps = steps(encode(message));
+        table.awaitWrites(key);
+        table.commit(steps);
+    }
+
+    /**
+     * Publishes a message without waiting for the group. The future completes when the group has ordered the message.
+     * Subscribers get this node's messages to the topic in the order of the calls, so a message that the group refuses
+     * is not retried once a later one may have been published. The {@linkplain org.consort.objects package} describes
+     * the threads, limits and errors of asynchronous writes.
+     */
+    @Provisional
+    public CompletableFuture<Void> publishAsync(T message) {
+        byte[] bytes = encode(message);
+        return table.session()
+                .asyncWrites()
+                .<Void>submit(table, new WriteBatch.Write(key, steps(bytes), bytes.length), () -> {}, row -> null);
+    }
+
+    private byte[] encode(T message) {
+        return codec.encode(requireNonNull(message, "message"));
+    }
+
+    private Transaction.Builder steps(byte[] message) {
+        return Transaction.builder().put(table.name(), key, message, ROW_LIFETIME);
     }
 
     /**

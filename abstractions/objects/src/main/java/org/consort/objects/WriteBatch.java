@@ -30,7 +30,7 @@ final class WriteBatch {
      * The maximum size of a batch, because a larger log entry would delay the entries of other callers. A single write
      * may exceed this limit.
      */
-    private static final int LIMIT_BYTES = 1 << 20;
+    static final int LIMIT_BYTES = 1 << 20;
 
     /** An upper bound on the size of a transaction step in a log entry, not counting its key and value. */
     private static final int STEP_BYTES = 96;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -320,6 +321,31 @@ class AsyncWritesTest {
         gate.complete(null);
         waiter.join().join();
         assertEquals(16, large.size());
+    }
+
+    @Test
+    void messages_are_sent_without_waiting_for_each_other_and_only_the_memory_limits_them() {
+        Table table = Table.of(group, Topic.TABLE);
+        Key key = Key.of("permanent");
+        table.commit(Transaction.builder().put(table.name(), key, new byte[1]));
+        long before = database.statistics().number("database.history.writes");
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        var first = new WriteBatch.Write(key, Transaction.builder().put(table.name(), key, new byte[1]), 1);
+        var messages = Collections.nCopies(100, first);
+
+        assertEquals(100, MessageBatch.send(table, messages).size());
+        assertEquals(before + 100, database.statistics().number("database.history.writes"));
+
+        table.session().asyncWrites().submit(table, first, gate::join, row -> row);
+        Topic<byte[]> topic = Topic.of(group, "t", byte[].class);
+        IntStream.range(0, 2 * AsyncWrites.REPEATS_LIMIT).forEach(i -> topic.publishAsync(new byte[1]));
+        byte[] large = new byte[AsyncWrites.LIMIT_BYTES / 16];
+        IntStream.range(0, 15).forEach(i -> topic.publishAsync(large));
+        var waiter = Caller.start(() -> topic.publishAsync(large));
+        Await.real(30_000).until("it waits", () -> waiter.thread().getState() == Thread.State.TIMED_WAITING);
+        assertFalse(waiter.result().isDone());
+        gate.complete(null);
+        waiter.join().join();
     }
 
     @Test

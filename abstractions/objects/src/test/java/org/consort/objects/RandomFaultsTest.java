@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RandomFaultsTest {
 
     private static final int CALLS_BETWEEN_FAULTS = 300;
+    private static final int BURST = 16;
 
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(3)
@@ -196,6 +198,7 @@ class RandomFaultsTest {
         Set<Long> distinct = Set.copyOf(sequences.get(0));
         assertEquals(distinct.size(), sequences.get(0).size(), "a message is repeated");
         assertTrue(!published.isEmpty() && distinct.containsAll(published), "a message is lost");
+        checkOrderOfBursts(sequences.get(0));
         sequences.forEach(
                 part -> assertTrue(Collections.indexOfSubList(sequences.get(0), part) >= 0, "subscribers disagree"));
         checkViolations();
@@ -271,6 +274,7 @@ class RandomFaultsTest {
             case 7 -> {
                 topic(group).publish(number);
                 published.add(number);
+                publishBurst(group);
             }
             default -> {
                 DistributedMap.of(group, "scratch" + number, Long.class, Long.class)
@@ -278,6 +282,24 @@ class RandomFaultsTest {
                 Outcome.of(group.get(Database.class).drop("map.scratch" + number))
                         .join();
             }
+        }
+    }
+
+    /** Publishes consecutive numbers asynchronously. They are negative, and each burst has a block of its own. */
+    private void publishBurst(Group group) {
+        long first = -numbers.incrementAndGet() * BURST;
+        Topic<Long> topic = topic(group);
+        LongStream.range(first, first + BURST)
+                .mapToObj(message -> Outcome.of(topic.publishAsync(message).thenRun(() -> published.add(message))))
+                .toList()
+                .forEach(Blocking::join);
+    }
+
+    private static void checkOrderOfBursts(List<Long> messages) {
+        Map<Long, Long> lastOfBurst = new HashMap<>();
+        for (long message : messages) {
+            Long last = message < 0 ? lastOfBurst.put(Math.floorDiv(message, BURST), message) : null;
+            assertTrue(last == null || last < message, "an asynchronous message is overtaken");
         }
     }
 

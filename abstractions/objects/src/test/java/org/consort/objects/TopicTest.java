@@ -1,17 +1,22 @@
 package org.consort.objects;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.ByteBuffer;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.Outcome;
 import org.consort.database.Database;
+import org.consort.database.DatabaseError;
 import org.consort.junit.ConsortExtension;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -72,6 +77,52 @@ class TopicTest {
         }
         assertTrue(expected < 100);
         assertEquals(100, Caller.next(received));
+    }
+
+    @Test
+    void asynchronous_messages_of_each_node_arrive_in_order_although_the_nodes_race_to_create_the_table()
+            throws InterruptedException {
+        int count = MessageBatch.LIMIT + 100;
+        Topic.of(consort.group("c"), "t", Integer.class).subscribe(received::add);
+
+        Caller.onAll(consort.groups(), 1, group -> () -> {
+            Topic<Integer> topic = Topic.of(group, "t", Integer.class);
+            int first = consort.groups().indexOf(group) * count;
+            var futures = IntStream.range(first, first + count - 1)
+                    .mapToObj(topic::publishAsync)
+                    .toList();
+            topic.publish(first + count - 1);
+            futures.forEach(CompletableFuture::join);
+            return 0;
+        });
+
+        int[] next = new int[consort.groups().size()];
+        for (int i = 0; i < next.length * count; i++) {
+            int message = Caller.next(received);
+            assertEquals(next[message / count]++, message % count);
+        }
+    }
+
+    @Test
+    void asynchronous_message_with_a_lost_grant_fails_alone() throws InterruptedException {
+        Group group = consort.group("a");
+        Topic<Integer> topic = Topic.of(group, "t", Integer.class);
+        topic.subscribe(received::add);
+        topic.publish(0);
+        DistributedLock lock = DistributedLock.of(group, "x");
+        lock.lock();
+        group.get(Database.class).unlock(lock.grant().handle()).join();
+
+        var before = topic.unfenced().publishAsync(1);
+        var fenced = topic.publishAsync(-1);
+        var after = topic.unfenced().publishAsync(2);
+
+        assertTrue(Outcome.of(fenced).join().isRejected(DatabaseError.STALE_TOKEN));
+        List.of(before, after).forEach(CompletableFuture::join);
+        assertThrows(LockLostException.class, lock::unlock);
+        for (int i = 0; i <= 2; i++) {
+            assertEquals(i, Caller.next(received));
+        }
     }
 
     private Topic<byte[]> overflowQueue() {

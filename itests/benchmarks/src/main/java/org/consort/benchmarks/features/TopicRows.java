@@ -35,29 +35,65 @@ final class TopicRows {
                         rows.sizes().batch()),
                 Side.consort(trial -> topics.publish(trial, members, trial.size())),
                 Side.of(HAZELCAST, trial -> topics.publishAtHazelcast(trial, members, trial.size())));
+        rows.one(
+                "topic.publishAsync",
+                Input.untouched(
+                        "%d in flight, to " + members + " subscribers",
+                        rows.sizes().batch()),
+                Side.consort(trial -> topics.publishAsync(trial, members)),
+                Side.of(HAZELCAST, trial -> topics.publishAsyncAtHazelcast(trial, members)));
     }
 
     private Operation publish(Trial trial, int subscribers, int count) throws Exception {
-        Members<Topic<byte[]>> topics =
-                ConsortGroup.object(trial, (group, name) -> Topic.of(group, name, byte[].class));
-        trial.closeLater(topics.first()::delete);
         Arrivals arrivals = new Arrivals((long) subscribers * count);
-        for (int i = 0; i < subscribers; i++) {
-            trial.closeLater(topics.at(i).subscribe(received -> arrivals.arrive()));
-        }
-        return publishAndWait(topics.at(0)::publish, count, arrivals);
+        return publishAndWait(topic(trial, subscribers, arrivals)::publish, count, arrivals);
     }
 
     private Operation publishAtHazelcast(Trial trial, int subscribers, int count) throws Exception {
-        Members<ITopic<byte[]>> topics = HazelcastPeer.object(trial, HazelcastInstance::getTopic);
         Arrivals arrivals = new Arrivals((long) subscribers * count);
+        return publishAndWait(hazelcastTopic(trial, subscribers, arrivals)::publish, count, arrivals);
+    }
+
+    private Operation publishAsync(Trial trial, int subscribers) throws Exception {
+        Arrivals arrivals = new Arrivals((long) subscribers * trial.size());
+        Topic<byte[]> topic = topic(trial, subscribers, arrivals);
+        return burstAndWait(trial.size(), (caller, position) -> topic.publishAsync(message), arrivals);
+    }
+
+    private Operation publishAsyncAtHazelcast(Trial trial, int subscribers) throws Exception {
+        Arrivals arrivals = new Arrivals((long) subscribers * trial.size());
+        ITopic<byte[]> topic = hazelcastTopic(trial, subscribers, arrivals);
+        return burstAndWait(
+                trial.size(), (caller, position) -> topic.publishAsync(message).toCompletableFuture(), arrivals);
+    }
+
+    private static Topic<byte[]> topic(Trial trial, int subscribers, Arrivals arrivals) throws Exception {
+        Members<Topic<byte[]>> topics =
+                ConsortGroup.object(trial, (group, name) -> Topic.of(group, name, byte[].class));
+        trial.closeLater(topics.first()::delete);
+        for (int i = 0; i < subscribers; i++) {
+            trial.closeLater(topics.at(i).subscribe(received -> arrivals.arrive()));
+        }
+        return topics.at(0);
+    }
+
+    private static ITopic<byte[]> hazelcastTopic(Trial trial, int subscribers, Arrivals arrivals) throws Exception {
+        Members<ITopic<byte[]>> topics = HazelcastPeer.object(trial, HazelcastInstance::getTopic);
         for (int i = 0; i < subscribers; i++) {
             topics.at(i).addMessageListener(received -> {
                 Objects.requireNonNull(received.getMessageObject());
                 arrivals.arrive();
             });
         }
-        return publishAndWait(topics.at(0)::publish, count, arrivals);
+        return topics.at(0);
+    }
+
+    private static Operation burstAndWait(int count, Operation.Asynchronous publish, Arrivals arrivals) {
+        Operation burst = Operation.burst(count, publish);
+        return Operation.countedAs(count, (caller, round) -> {
+            burst.run(caller, round);
+            arrivals.await();
+        });
     }
 
     private Operation publishAndWait(Consumer<byte[]> topic, int count, Arrivals arrivals) {
