@@ -12,6 +12,7 @@ import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -48,7 +49,6 @@ import org.consort.spi.ThreadRole;
 record Table(Session session, Group opened, String name, boolean isLocal, Fence given, boolean followsThread) {
 
     private static final int NAME_LIMIT_BYTES = 256;
-    private static final Key ANY_KEY = Key.of(0);
 
     static Table of(Group group, String name) {
         return new Table(Session.of(group), group, name, false, Fence.NONE, true);
@@ -137,12 +137,22 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
     }
 
     Outcome<CommitResult> submit(Transaction transaction, Deadline deadline) {
+        return submit(transaction, database()::submit, deadline);
+    }
+
+    /** See {@link ExtendedDatabase#submitYielding}. */
+    Outcome<CommitResult> submitYielding(Transaction transaction, Deadline deadline) {
+        return submit(transaction, database()::submitYielding, deadline);
+    }
+
+    private Outcome<CommitResult> submit(
+            Transaction transaction, Function<Transaction, CompletableFuture<CommitResult>> how, Deadline deadline) {
         Fence fence = fence();
         Transaction guarded = fence.guard(transaction);
         return send(
                 () -> {
                     fence.check();
-                    return database().submit(guarded);
+                    return how.apply(guarded);
                 },
                 deadline);
     }
@@ -209,10 +219,7 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
     /** Deletes the rows of a range that were written on any member before this call. */
     void deleteAll(KeyRange range) {
         catchUp();
-        WriteBatch.sendAll(
-                this,
-                new RowPages(this, range),
-                row -> new WriteBatch.Write(row.key(), Transaction.builder().delete(name, row.key()), 0));
+        WriteBatch.deleteAll(this, new RowPages(this, range));
     }
 
     /**
@@ -241,7 +248,10 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
     /** Waits until this node's replica has all writes to the table that were acknowledged or begun here. */
     void catchUp() {
         awaitWrites();
-        read(ANY_KEY, Deadline.forRequest()).orThrow();
+        Outcome<?> outcome = session.catchUp(Deadline.forRequest());
+        if (!outcome.isDone()) {
+            throw notExecuted(outcome).asFailure().exception();
+        }
     }
 
     /** Returns true if the application's reads are local. A callback can't wait for the group, so its reads are. */

@@ -83,12 +83,17 @@ record Turns(Table table, Key key) {
      * turn.
      */
     Outcome<CommitResult> write(List<TransactionStep> steps) {
-        List<TransactionStep> yielding = new ArrayList<>(steps);
-        yielding.add(new TransactionStep.IfNoTurn(table.name(), key));
-        Outcome<CommitResult> outcome = submitWithoutTurn(yielding);
+        Outcome<CommitResult> outcome = tryWrite(steps);
         return outcome.isRejected(DatabaseError.LOCKED)
                 ? inTurn(LockRequest.shared(table.name(), key).lease(MIN_TURN), () -> steps)
                 : outcome;
+    }
+
+    /** Like {@link #write}, but is rejected with {@link DatabaseError#LOCKED} if it would have to wait. */
+    Outcome<CommitResult> tryWrite(List<TransactionStep> steps) {
+        List<TransactionStep> yielding = new ArrayList<>(steps);
+        yielding.add(new TransactionStep.IfNoTurn(table.name(), key));
+        return submitWithoutTurn(yielding);
     }
 
     /**

@@ -15,6 +15,7 @@ import org.consort.database.CommitResult;
 import org.consort.database.Comparison;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
 import org.consort.database.Transaction;
 import org.consort.database.TransactionStep;
@@ -36,6 +37,10 @@ final class WriteBatch {
     private static final int STEP_BYTES = 96;
 
     private final Table table;
+
+    /** Whether the writes delete consecutive rows, so that one step can delete their range. */
+    private final boolean deletesRange;
+
     private final List<Write> writes = new ArrayList<>();
     private final Set<Key> keys = new HashSet<>();
     private int steps;
@@ -68,7 +73,7 @@ final class WriteBatch {
             return new Write(key, steps, valueBytes, other);
         }
 
-        /** Returns the number of transaction steps, including the step that checks the row's turn. */
+        /** Returns the number of transaction steps, including the step that checks the turn of a single write. */
         int stepCount() {
             int nested = steps.get(0) instanceof TransactionStep.Branch branch
                     ? branch.conditions().size() + branch.then().size()
@@ -86,7 +91,12 @@ final class WriteBatch {
     }
 
     WriteBatch(Table table) {
+        this(table, false);
+    }
+
+    private WriteBatch(Table table, boolean deletesRange) {
         this.table = table;
+        this.deletesRange = deletesRange;
     }
 
     /**
@@ -94,15 +104,27 @@ final class WriteBatch {
      * the first failure.
      */
     static <T> void sendAll(Table table, Iterator<T> sources, Function<T, Write> toWrite) {
+        sendAll(new WriteBatch(table), sources, toWrite);
+    }
+
+    /** Like {@link #sendAll(Table, Iterator, Function)}, but deletes consecutive rows, and any that are created between them meanwhile. */
+    static void deleteAll(Table table, Iterator<Row> rows) {
+        sendAll(
+                new WriteBatch(table, true),
+                rows,
+                row -> new Write(row.key(), List.of(new TransactionStep.Delete(table.name(), row.key())), 0, Fence.NONE));
+    }
+
+    private static <T> void sendAll(WriteBatch first, Iterator<T> sources, Function<T, Write> toWrite) {
         Threads.checkMayWait();
         Progress progress = new Progress();
-        Fence fence = table.fence();
-        WriteBatch batch = new WriteBatch(table);
+        Fence fence = first.table.fence();
+        WriteBatch batch = first;
         while (sources.hasNext()) {
             Write write = toWrite.apply(sources.next()).fencedBy(fence);
             while (!batch.tryAdd(write)) {
                 batch.send(progress);
-                batch = new WriteBatch(table);
+                batch = new WriteBatch(first.table, first.deletesRange);
             }
         }
         batch.send(progress);
@@ -225,11 +247,11 @@ final class WriteBatch {
      */
     private Outcome<CommitResult> submit(List<Write> part, boolean waits) {
         try {
-            if (waits && part.size() == 1) {
+            if (part.size() == 1) {
                 Write only = part.get(0);
-                return new Turns(table.fencedOnlyBy(only.fence()), only.key()).write(only.steps());
+                Turns turns = new Turns(table.fencedOnlyBy(only.fence()), only.key());
+                return waits ? turns.write(only.steps()) : turns.tryWrite(only.steps());
             }
-            List<TransactionStep> all = new ArrayList<>();
             Set<Grant> grants = new HashSet<>();
             Fence previous = Fence.NONE;
             for (Write write : part) {
@@ -237,13 +259,21 @@ final class WriteBatch {
                     previous = write.fence();
                     grants.addAll(previous.grants());
                 }
-                all.add(new TransactionStep.IfNoTurn(table.name(), write.key()));
-                all.addAll(write.steps());
             }
             return table.fencedOnlyBy(new Fence(grants))
-                    .submit(new Transaction(all, Optional.empty(), false), Deadline.forRequest());
+                    .submitYielding(new Transaction(stepsOf(part), Optional.empty(), false), Deadline.forRequest());
         } catch (ConsortException e) {
             return e.outcome();
         }
+    }
+
+    private List<TransactionStep> stepsOf(List<Write> part) {
+        if (deletesRange) {
+            KeyRange last = KeyRange.only(part.get(part.size() - 1).key());
+            return List.of(new TransactionStep.DeleteRange(table.name(), new KeyRange(part.get(0).key(), last.to())));
+        }
+        List<TransactionStep> all = new ArrayList<>();
+        part.forEach(write -> all.addAll(write.steps()));
+        return all;
     }
 }

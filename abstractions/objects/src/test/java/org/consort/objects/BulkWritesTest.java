@@ -149,6 +149,24 @@ class BulkWritesTest {
     }
 
     @Test
+    void clear_waits_for_the_turn_of_a_row_inside_a_batch() {
+        map.putAll(entries(9));
+        LockHandle turn = ExtendedDatabase.of(database)
+                .acquireTurn(LockRequest.exclusive("map.m", Key.of("10004")))
+                .join();
+
+        var clear = Caller.start(() -> {
+            map.clear();
+            return map.size();
+        });
+
+        Caller.awaitRows(group, "map.m", 5);
+        assertEquals(4, map.get("10004"));
+        database.unlock(turn).join();
+        assertEquals(0, clear.join());
+    }
+
+    @Test
     void remove_all_of_a_few_keys_does_not_read_the_other_entries() {
         map.putAll(entries(10));
         Set<String> keys = new TreeSet<>(Set.of("10001")) {

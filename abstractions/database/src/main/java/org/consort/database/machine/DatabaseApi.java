@@ -139,6 +139,11 @@ final class DatabaseApi implements ExtendedDatabase {
         return ValueFuture.of(submit(kind, transaction));
     }
 
+    @Override
+    public CompletableFuture<CommitResult> submitYielding(Transaction transaction) {
+        return ValueFuture.of(submit(RequestCodec.YIELDING_TRANSACTION, transaction));
+    }
+
     private boolean hasLevel(int level) {
         return registry.serving().filter(machine -> machine.level() >= level).isPresent();
     }
