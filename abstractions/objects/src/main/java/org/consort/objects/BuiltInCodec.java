@@ -57,7 +57,7 @@ record BuiltInCodec<T>(Class<T> type, Type generic, PlainEncoding encoding) impl
         }
         encoding.check(type);
         Type generic = type instanceof Class<?> plain ? boxed(plain) : type;
-        return new BuiltInCodec<>((Class<T>) TypeArguments.raw(generic), generic, encoding);
+        return new BuiltInCodec<>((Class<T>) TypeArguments.raw(generic), generic, encoding.forType(generic));
     }
 
     private static Class<?> boxed(Class<?> type) {

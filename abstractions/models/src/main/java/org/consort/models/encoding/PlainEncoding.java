@@ -42,9 +42,14 @@ public final class PlainEncoding implements ValueEncoding {
      * The cached encoding of each type. A shape refers to its classes, and so to a bundle that may have been updated
      * since. Soft references allow the old bundle to be garbage-collected when memory runs short.
      */
-    private final Map<Type, SoftReference<Shape>> shapes = Collections.synchronizedMap(new WeakHashMap<>());
+    private final Map<Type, SoftReference<Shape>> shapes;
 
     private final Shapes lookup;
+
+    /** See {@link #forType}. */
+    private final @Nullable Bound bound;
+
+    private record Bound(Type type, Shape shape) {}
 
     /** Creates the encoding. */
     public PlainEncoding() {
@@ -52,7 +57,21 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     private PlainEncoding(Shapes lookup) {
+        this(lookup, Collections.synchronizedMap(new WeakHashMap<>()), null);
+    }
+
+    private PlainEncoding(Shapes lookup, Map<Type, SoftReference<Shape>> shapes, @Nullable Bound bound) {
         this.lookup = lookup;
+        this.shapes = shapes;
+        this.bound = bound;
+    }
+
+    /**
+     * Returns the same encoding, which reads and writes this type without the lock of the shared cache. It keeps the
+     * type's classes loaded.
+     */
+    public PlainEncoding forType(Type type) {
+        return new PlainEncoding(lookup, shapes, new Bound(type, shape(type)));
     }
 
     /**
@@ -165,6 +184,9 @@ public final class PlainEncoding implements ValueEncoding {
     }
 
     private Shape shape(Type type) {
+        if (bound != null && bound.type().equals(type)) {
+            return bound.shape();
+        }
         SoftReference<Shape> known = shapes.get(type);
         Shape shape = known == null ? null : known.get();
         if (shape == null) {
