@@ -47,8 +47,8 @@ public interface ExtendedDatabase extends Database {
     CompletableFuture<CommitResult> submitTextual(Transaction transaction);
 
     /**
-     * Like {@link #submit}, but fails with {@link DatabaseError#CONFLICT} if an exclusive {@linkplain #acquireTurn turn}
-     * is held for any row that the transaction writes or deletes, also as part of a range.
+     * Like {@link #submit}, but fails with {@link DatabaseError#CONFLICT} if an exclusive {@linkplain #acquireTurn
+     * turn} is held for any row that the transaction writes or deletes, also as part of a range.
      */
     CompletableFuture<CommitResult> submitYielding(Transaction transaction);
 
@@ -75,9 +75,9 @@ public interface ExtendedDatabase extends Database {
 
     /**
      * Requests a <em>turn</em>, which is an advisory lock that optimistic writers use to queue up after a conflict. A
-     * turn blocks other turns. An exclusive turn also blocks {@link #transact(TransactionContext.Body)}, {@link #submitYielding} and
-     * {@link Transaction.Builder#ifNoTurn}, but nothing else. In all other respects, a turn works like a {@link #lock},
-     * except that {@link #locks} does not list it. The request should have a lease.
+     * turn blocks other turns. An exclusive turn also blocks {@link #transact(TransactionContext.Body)},
+     * {@link #submitYielding} and {@link Transaction.Builder#ifNoTurn}, but nothing else. In all other respects, a turn
+     * works like a {@link #lock}, except that {@link #locks} does not list it. The request should have a lease.
      */
     @Cancellable
     CompletableFuture<LockHandle> acquireTurn(LockRequest request);

@@ -151,7 +151,8 @@ final class AsyncWrites {
 
     /** Queues a write and returns its future, or returns empty if there is no room. */
     private <T> Optional<CompletableFuture<T>> tryAdd(Pending<T> pending) {
-        boolean isRepeat = !pending.write().isAddition() && !pending.isMessage() && unsettled.containsKey(pending.rowQueue());
+        boolean isRepeat =
+                !pending.write().isAddition() && !pending.isMessage() && unsettled.containsKey(pending.rowQueue());
         // A caller that can't wait would lose its write, so only the memory limits it.
         boolean mustWait = isRepeat
                 && repeats.get() >= REPEATS_LIMIT
@@ -299,8 +300,10 @@ final class AsyncWrites {
             bytes += message.write().bytes();
         }
         if (!sent.isEmpty()) {
-            send(sent, receiver -> receiver.accept(
-                    MessageBatch.send(table, sent.stream().map(Pending::write).toList())));
+            send(
+                    sent,
+                    receiver -> receiver.accept(MessageBatch.send(
+                            table, sent.stream().map(Pending::write).toList())));
             sent.descendingIterator().forEachRemaining(messages::addFirst);
         }
     }

@@ -46,12 +46,14 @@ final class BulkUpdate {
     }
 
     /**
-     * Updates the given rows, and returns true if any was written. If the function throws, its earlier writes take effect.
+     * Updates the given rows, and returns true if any was written. If the function throws, its earlier writes take
+     * effect.
      *
      * @param function returns a {@linkplain WriteBatch.Write#ifUnchanged conditional write}, or empty to skip the row
      * @param retry is called for a row whose condition did not hold, and returns true if it has written the row
      */
-    static boolean run(Table table, Iterator<Row> rows, Function<Row, Optional<WriteBatch.Write>> function, Predicate<Key> retry) {
+    static boolean run(
+            Table table, Iterator<Row> rows, Function<Row, Optional<WriteBatch.Write>> function, Predicate<Key> retry) {
         BulkUpdate update = new BulkUpdate(table, retry);
         try {
             rows.forEachRemaining(row -> update.call(function, row).ifPresent(update::add));

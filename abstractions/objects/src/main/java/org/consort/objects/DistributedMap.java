@@ -44,12 +44,12 @@ import org.jspecify.annotations.Nullable;
  * database's history no longer reaches back that far, it continues with the current entries. Values are copies.
  *
  * <p><b>Writes</b> are one entry of the log each, except that {@link #putAll}, {@link #clear}, {@link #replaceAll}, the
- * views' {@code removeIf}, {@code removeAll} and {@code retainAll}, and asynchronous writes share entries. {@code compute} and {@code merge} call their function
- * on the caller's thread. After a conflict, the writers of that key take turns, and the function runs again. If the
- * function writes that key, that write throws {@link IllegalStateException}. Bulk operations are not atomic. If the
- * codec can't decode the previous value, {@code put} and {@code remove} throw after they have written. {@code compute},
- * {@code merge} and {@code replace} keep the components of the previous value that this release
- * {@linkplain Codec#of(Class) does not know}.
+ * views' {@code removeIf}, {@code removeAll} and {@code retainAll}, and asynchronous writes share entries.
+ * {@code compute} and {@code merge} call their function on the caller's thread. After a conflict, the writers of that
+ * key take turns, and the function runs again. If the function writes that key, that write throws
+ * {@link IllegalStateException}. Bulk operations are not atomic. If the codec can't decode the previous value,
+ * {@code put} and {@code remove} throw after they have written. {@code compute}, {@code merge} and {@code replace} keep
+ * the components of the previous value that this release {@linkplain Codec#of(Class) does not know}.
  *
  * <p>Keys are compared by their encoded bytes. Values are decoded, and match if they are equal or encode alike, so a
  * class needs no {@code equals}. Neither may be null. A key has at most 8,191 bytes, and a value 1.5 MiB. The map is

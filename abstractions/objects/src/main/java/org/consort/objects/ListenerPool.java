@@ -1,6 +1,5 @@
 package org.consort.objects;
 
-
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -249,12 +249,16 @@ final class MapViews<K, V> {
         return removeRows(table.rows(KeyRange.all()), matches, written -> false);
     }
 
-    /** Removes the rows that match the predicate. A row that is written meanwhile is tested again, and removed singly. */
+    /**
+     * Removes the rows that match the predicate. A row that is written meanwhile is tested again, and removed singly.
+     */
     private boolean removeMatches(Predicate<Row> matches, Predicate<Row> remove) {
         return removeRows(
                 table.rows(KeyRange.all()),
                 matches,
-                key -> table.get(key, Deadline.forRequest()).filter(matches.and(remove)).isPresent());
+                key -> table.get(key, Deadline.forRequest())
+                        .filter(matches.and(remove))
+                        .isPresent());
     }
 
     private boolean removeRows(Iterator<Row> rows, Predicate<Row> matches, Predicate<Key> retry) {

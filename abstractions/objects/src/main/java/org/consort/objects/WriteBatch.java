@@ -107,12 +107,16 @@ final class WriteBatch {
         sendAll(new WriteBatch(table), sources, toWrite);
     }
 
-    /** Like {@link #sendAll(Table, Iterator, Function)}, but deletes consecutive rows, and any that are created between them meanwhile. */
+    /**
+     * Like {@link #sendAll(Table, Iterator, Function)}, but deletes consecutive rows, and any that are created between
+     * them meanwhile.
+     */
     static void deleteAll(Table table, Iterator<Row> rows) {
         sendAll(
                 new WriteBatch(table, true),
                 rows,
-                row -> new Write(row.key(), List.of(new TransactionStep.Delete(table.name(), row.key())), 0, Fence.NONE));
+                row -> new Write(
+                        row.key(), List.of(new TransactionStep.Delete(table.name(), row.key())), 0, Fence.NONE));
     }
 
     private static <T> void sendAll(WriteBatch first, Iterator<T> sources, Function<T, Write> toWrite) {
@@ -270,7 +274,8 @@ final class WriteBatch {
     private List<TransactionStep> stepsOf(List<Write> part) {
         if (deletesRange) {
             KeyRange last = KeyRange.only(part.get(part.size() - 1).key());
-            return List.of(new TransactionStep.DeleteRange(table.name(), new KeyRange(part.get(0).key(), last.to())));
+            return List.of(new TransactionStep.DeleteRange(
+                    table.name(), new KeyRange(part.get(0).key(), last.to())));
         }
         List<TransactionStep> all = new ArrayList<>();
         part.forEach(write -> all.addAll(write.steps()));

@@ -185,7 +185,8 @@ class BulkWritesTest {
         Set<Integer> kept = new TreeSet<>(Set.of(2)) {
             @Override
             public boolean contains(Object value) {
-                if (value.equals(2) && Caller.start(() -> map.replace("10000", 0, 7)).join()) {
+                if (value.equals(2)
+                        && Caller.start(() -> map.replace("10000", 0, 7)).join()) {
                     Caller.start(() -> map.put("10001", 2)).join();
                 }
                 return super.contains(value);

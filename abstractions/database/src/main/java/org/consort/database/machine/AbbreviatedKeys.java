@@ -43,7 +43,8 @@ final class AbbreviatedKeys {
             trailing++;
         }
         System.arraycopy(abbreviations, 0, derived.abbreviations, 0, leading);
-        System.arraycopy(abbreviations, own.length - trailing, derived.abbreviations, changed.length - trailing, trailing);
+        System.arraycopy(
+                abbreviations, own.length - trailing, derived.abbreviations, changed.length - trailing, trailing);
         return derived.fill(changed, leading, changed.length - trailing);
     }
 

@@ -41,7 +41,9 @@ class RowCacheTest {
                 .mapToObj(number -> new RowVersions(table, ("key/" + number).getBytes(StandardCharsets.US_ASCII)))
                 .toList();
         rows.forEach(row -> row.head = RowVersion.put(row, new RowStore.Draft(new byte[0], 2, null)));
-        table.load(rows.stream().sorted(Comparator.comparing(row -> row.key, Keyed.KEY_ORDER)).toList());
+        table.load(rows.stream()
+                .sorted(Comparator.comparing(row -> row.key, Keyed.KEY_ORDER))
+                .toList());
         return rows;
     }
 }

@@ -117,9 +117,7 @@ final class DatabaseReadRows {
             KeyRange range =
                     KeyRange.of(Key.of(from), Key.of(Math.min(trial.size(), from + Transaction.MAX_RANGE_ROWS)));
             table.at(0)
-                    .submit(Transaction.builder()
-                            .delete(table.name(), range)
-                            .build())
+                    .submit(Transaction.builder().delete(table.name(), range).build())
                     .join();
         }
         return (caller, round) -> trial.consume(table.scan(caller, KeyRange.all(), 1));
