@@ -1,8 +1,8 @@
 package org.consort.benchmarks;
 
-import java.net.InetAddress;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

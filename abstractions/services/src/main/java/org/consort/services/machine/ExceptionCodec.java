@@ -81,6 +81,11 @@ final class ExceptionCodec {
                     expected(name, name.equals(names.get(0))).flatMap(type -> create(type, message));
             if (created.isPresent()) {
                 readFields(created.get(), fields);
+                if (!name.equals(names.get(0))) {
+                    created.get()
+                            .addSuppressed(new IllegalStateException("the service threw the subclass " + names.get(0)
+                                    + ", which this node lacks or can't construct"));
+                }
                 return created.get();
             }
         }

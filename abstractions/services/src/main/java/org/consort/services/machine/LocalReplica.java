@@ -590,6 +590,9 @@ final class LocalReplica {
     }
 
     static String whyUndone(Throwable cause) {
+        if (cause instanceof KeptEntriesException) {
+            return "the effects of the call on the state were undone, because " + cause.getMessage();
+        }
         return "the effects of the call on the state were undone, because the primary can't write them to the log: "
                 + ResultCodec.describe(cause) + ". Each batch of calls may change at most "
                 + (StateChange.MAX_BYTES >> 20)

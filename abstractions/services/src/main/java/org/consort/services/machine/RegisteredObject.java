@@ -71,7 +71,13 @@ final class RegisteredObject {
                 : InitialFields.NONE;
         this.properties = ServiceProperties.of(spec.properties());
         this.methods = OfferedMethods.of(spec, encoding);
-        this.object = new ServiceObject(spec, progress);
+        this.object = new ServiceObject(
+                spec,
+                progress,
+                descriptor.replaysCalls()
+                        ? ". If this release has executed calls, roll out the correction with release(\"" + release
+                                + "\")"
+                        : "");
         this.invoker = new Invoker(spec, object, isActive, encoding, methods.components(), running, active);
         this.endpoint = spec.executor().map(threads -> new Endpoint(invoker, threads, isClosed::get));
         this.executor = new SequentialExecutor(progress);

@@ -33,6 +33,7 @@ final class ServiceObject {
 
     private final ServiceSpec<?> spec;
     private final InitialEntries entries;
+    private final String remedy;
 
     /** The object that the supplier made for the last load, if any. */
     private final AtomicReference<@Nullable Object> supplied;
@@ -40,10 +41,11 @@ final class ServiceObject {
     /** Why {@code load} can't restore a state without the initial entries, once that has been seen. */
     private Optional<String> fault = Optional.empty();
 
-    ServiceObject(ServiceSpec<?> spec, ObjectProgress progress) {
+    /** @param remedy what else the user must do to roll out a corrected {@code load} */
+    ServiceObject(ServiceSpec<?> spec, ObjectProgress progress, String remedy) {
         this.spec = spec;
-        this.entries =
-                new InitialEntries(spec.object(), spec.stateless() ? List.of() : CollectionField.allOf(spec.object()));
+        this.entries = spec.stateless() ? new InitialEntries() : new InitialEntries(spec.object());
+        this.remedy = remedy;
         this.supplied = progress.field("supplied", new AtomicReference<@Nullable Object>());
     }
 
@@ -91,13 +93,13 @@ final class ServiceObject {
         if (saved.isEmpty()) {
             return;
         }
-        Map<String, Integer> sizes = sizes(fields, get());
+        Map<String, Integer> sizes = sizes(fields);
         ByteTally before = ByteTally.of((Replicated) get());
         replaceState(saved.get().open());
-        Optional<String> kept = grownField(sizes);
+        Optional<String> kept = grownField(sizes, fields);
         if (kept.isPresent() && !ByteTally.of((Replicated) get()).equals(before)) {
             fault = Optional.of("its load method keeps entries that the constructor has added to the field '"
-                    + kept.get() + "'. Clear that field in load");
+                    + kept.get() + "'. Clear that field in load" + remedy);
             throw new KeptEntriesException(fault.get());
         }
         entries.proven(fields);
@@ -141,7 +143,7 @@ final class ServiceObject {
 
     private void rememberInitialState() {
         Map<String, Object> notes = ObjectNotes.of(spec.object());
-        notes.computeIfAbsent(INITIAL_SIZES, key -> sizes(CollectionField.allOf(spec.object()), spec.object()));
+        notes.computeIfAbsent(INITIAL_SIZES, key -> sizes(CollectionField.allOf(spec.object())));
         notes.computeIfAbsent(INITIAL_STATE, key -> saveInitialState());
     }
 
@@ -171,27 +173,28 @@ final class ServiceObject {
             if (after.sizeBytes() > initial.length
                     || (!after.equals(ByteTally.of(initial))
                             && notes.get(INITIAL_SIZES) instanceof Map<?, ?> sizes
-                            && grownField(sizes).isPresent())) {
+                            && grownField(sizes, CollectionField.allOf(object)).isPresent())) {
                 throw new KeptEntriesException(
                         "its load method keeps a part of the earlier state: after it has loaded its"
                                 + " initial " + initial.length + " bytes, it saves " + after.sizeBytes()
-                                + " other bytes. Clear the object in load, or register it with Services.replicateWith");
+                                + " other bytes. Clear the object in load"
+                                + (entries.isEmpty() ? ", or register it with Services.replicateWith" : "")
+                                + remedy);
             }
         }
     }
 
-    private static Map<String, Integer> sizes(List<CollectionField> fields, Object object) {
+    private Map<String, Integer> sizes(List<CollectionField> fields) {
         return fields.stream()
-                .collect(Collectors.toMap(
-                        CollectionField::name, field -> field.entriesIn(object).size(), Math::max));
+                .collect(Collectors.groupingBy(
+                        CollectionField::name, Collectors.summingInt(field -> field.sizeIn(get()))));
     }
 
-    /** Returns the name of a field that has more entries than the given number. */
-    private Optional<String> grownField(Map<?, ?> sizes) {
-        return CollectionField.allOf(get()).stream()
-                .filter(field -> sizes.get(field.name()) instanceof Integer size
-                        && field.entriesIn(get()).size() > size)
-                .map(CollectionField::name)
+    /** Returns the name of a field that has more entries than before. */
+    private Optional<String> grownField(Map<?, ?> before, List<CollectionField> fields) {
+        return sizes(fields).entrySet().stream()
+                .filter(now -> before.get(now.getKey()) instanceof Integer size && now.getValue() > size)
+                .map(Map.Entry::getKey)
                 .findFirst();
     }
 }

@@ -93,7 +93,8 @@ record StandbyStatus(State state, String message) {
     }
 
     private static String howToPromote(ReplicatedService service) {
-        return "call Services.promote or run 'consort:service promote " + service.name() + " --force' on this node";
+        return "call Services.promote or run 'consort:service promote " + service.name()
+                + " --force' on a node with this release";
     }
 
     private static String hint(String release, String other) {

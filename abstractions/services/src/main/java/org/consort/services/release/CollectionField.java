@@ -4,80 +4,138 @@ import java.lang.reflect.Field;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A field that holds entries: a collection, a map or a set of bits. Immutable.
- *
- * @param path the fields that lead to it from a user's object, through objects of the application's classes
+ * A place in a user's object that holds entries: a collection, a map or a set of bits. It can be found again in another
+ * object of the same class. Immutable.
  */
-public record CollectionField(List<Field> path) {
+public final class CollectionField {
+
+    /** How many values of an object are looked at. */
+    private static final int MAX_VALUES = 1024;
+
+    /** How many elements of one container are searched for further collections. */
+    private static final int MAX_ELEMENTS = 64;
+
+    private final String name;
+
+    /** Leads from the user's object to the value, or to null if the object has no such place. */
+    private final UnaryOperator<@Nullable Object> path;
+
+    private CollectionField(String name, UnaryOperator<@Nullable Object> path) {
+        this.name = name;
+        this.path = path;
+    }
 
     /**
-     * Returns the collections among the first {@link FieldHashes#MAX_FIELDS} fields that an object reaches. Captured
-     * variables and enclosing objects are left out, because they existed before the object.
+     * Returns the collections that an object reaches through the application's classes and the JDK's containers, the
+     * nearest first. Captured variables and enclosing objects are left out, because they existed before the object.
      */
     public static List<CollectionField> allOf(Object root) {
         ApplicationClasses application = new ApplicationClasses(root.getClass());
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<CollectionField> found = new ArrayList<>();
-        Deque<CollectionField> open = new ArrayDeque<>(List.of(new CollectionField(List.of())));
-        for (int visited = 0; visited <= FieldHashes.MAX_FIELDS && !open.isEmpty(); visited++) {
+        Deque<CollectionField> open = new ArrayDeque<>(List.of(new CollectionField("this", object -> object)));
+        for (int visited = 0; visited < MAX_VALUES && !open.isEmpty(); visited++) {
             CollectionField next = open.remove();
             next.valueIn(root).filter(seen::add).ifPresent(value -> {
-                if (value != root && entriesOf(value).isPresent()) {
-                    found.add(next);
-                } else if (!value.getClass().isHidden()) {
-                    application.stateFields(value.getClass()).stream()
-                            .filter(field -> !field.isSynthetic() && field.trySetAccessible())
-                            .forEach(field -> open.add(next.then(field)));
-                }
+                entriesOf(value).ifPresent(entries -> found.add(next));
+                next.fieldsOf(value, application).forEach(open::add);
+                unlessShared(() -> elementsOf(value).limit(MAX_ELEMENTS).toList())
+                        .ifPresent(elements -> elements.forEach(element -> open.add(next.element(element.key()))));
             });
         }
         return found;
     }
 
-    private CollectionField then(Field field) {
+    private Stream<CollectionField> fieldsOf(Object value, ApplicationClasses application) {
+        return application.stateFields(value.getClass()).stream()
+                .filter(field -> !value.getClass().isHidden() && !field.isSynthetic() && field.trySetAccessible())
+                .map(field -> new CollectionField(name + "." + field.getName(), root -> read(field, path.apply(root))));
+    }
+
+    private static @Nullable Object read(Field field, @Nullable Object owner) {
+        try {
+            return field.getDeclaringClass().isInstance(owner) ? field.get(owner) : null;
+        } catch (IllegalAccessException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private record Element(@Nullable Object key, @Nullable Object value) {}
+
+    /** Searches instead of calling {@code get}, which reorders a map that keeps the order of access. */
+    private CollectionField element(@Nullable Object key) {
         return new CollectionField(
-                Stream.concat(path.stream(), Stream.of(field)).toList());
+                name + "[]",
+                root -> elementsOf(path.apply(root))
+                        .filter(element -> Objects.equals(element.key(), key))
+                        .findFirst()
+                        .map(Element::value)
+                        .orElse(null));
     }
 
-    /** Returns a name such as {@code hall.seats}. */
+    private static Stream<Element> elementsOf(@Nullable Object container) {
+        if (container instanceof Object[] array) {
+            return elementsOf(Arrays.asList(array));
+        } else if (container instanceof AtomicReference<?> reference) {
+            return Stream.of(new Element(0, reference.get()));
+        } else if (container == null || !FieldHashes.isLocalCollection(container)) {
+            return Stream.empty();
+        }
+        Stream<Element> all = container instanceof Map<?, ?> map
+                ? map.entrySet().stream().map(entry -> new Element(entry.getKey(), entry.getValue()))
+                : container instanceof List<?> list
+                        ? IntStream.range(0, list.size()).mapToObj(index -> new Element(index, list.get(index)))
+                        : Stream.empty();
+        return all.limit(MAX_VALUES);
+    }
+
+    /** Returns a name such as {@code this.shows[].seats}, which all elements of a container share. */
     public String name() {
-        return path.stream().map(Field::getName).collect(Collectors.joining("."));
+        return name;
     }
 
-    /** Returns the field's elements, the keys of its map, or the indexes of its bits. Empty if it is null. */
-    public Collection<?> entriesIn(Object root) {
-        return valueIn(root).flatMap(CollectionField::entriesOf).orElse(List.of());
+    /** Returns the elements, the keys of a map, or the indexes of the bits. Empty if the object has no such place. */
+    public Optional<Collection<?>> entriesIn(Object root) {
+        return valueIn(root).flatMap(CollectionField::entriesOf);
+    }
+
+    /** Returns the number of entries, or 0 if the object has no such place. */
+    public int sizeIn(Object root) {
+        return entriesIn(root).map(Collection::size).orElse(0);
     }
 
     private Optional<Object> valueIn(Object root) {
-        Object value = root;
-        for (Field field : path) {
-            if (!field.getDeclaringClass().isInstance(value)) {
-                return Optional.empty();
-            }
-            try {
-                value = field.get(value);
-            } catch (IllegalAccessException e) {
-                throw new IllegalStateException(e);
-            }
+        return unlessShared(() -> path.apply(root));
+    }
+
+    /** Reads collections. Returns empty if another thread changes one, which therefore is not the service's state. */
+    public static <T> Optional<T> unlessShared(Supplier<@Nullable T> read) {
+        try {
+            return Optional.ofNullable(read.get());
+        } catch (ConcurrentModificationException | IndexOutOfBoundsException e) {
+            return Optional.empty();
         }
-        return Optional.ofNullable(value);
     }
 
     private static Optional<Collection<?>> entriesOf(Object value) {

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -97,6 +99,31 @@ class InitialEntriesTest {
         }
     }
 
+    private static final class CarelessShows implements Seats, Replicated {
+        private final Map<String, Careless[]> shows = new LinkedHashMap<>();
+        private final transient Careless late = new Careless(new TreeSet<>(ALL));
+
+        CarelessShows() {
+            shows.put("early", new Careless[] {new Careless(new TreeSet<>(ALL))});
+            shows.put("late", new Careless[] {late});
+        }
+
+        @Override
+        public CompletableFuture<List<Integer>> swap(int taken, int freed) {
+            return late.swap(taken, freed);
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            late.save(out);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            late.load(in);
+        }
+    }
+
     /** Its hash table keeps its capacity, so equal states are saved in different orders and sizes. */
     private static final class Compressed extends Careless {
         Compressed() {
@@ -135,7 +162,7 @@ class InitialEntriesTest {
 
         @Override
         public CompletableFuture<List<Integer>> swap(int taken, int freed) {
-            cached.remove(taken);
+            cached.remove(prices.get(taken));
             return super.swap(taken, freed);
         }
 
@@ -153,6 +180,7 @@ class InitialEntriesTest {
         return inEveryWay(List.of(
                 Named.of("set", () -> new Careless(new TreeSet<>(ALL))),
                 Named.of("list", () -> new Careless(new ArrayList<>(ALL))),
+                Named.of("nested", CarelessShows::new),
                 Named.of("bits", () -> new CarelessBits(ALL))));
     }
 
