@@ -42,6 +42,15 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
+     * True if the channels report {@link CrashEvidence#PORT_CLOSED} when a peer's process ends. A durable group then
+     * needs no crash reporter.
+     */
+    @Provisional
+    default boolean givesCrashEvidence() {
+        return false;
+    }
+
+    /**
      * Returns what is wrong with the transport's certificate. The node's groups report these conditions. They ask every
      * second, on their own threads, so this method must not block.
      */

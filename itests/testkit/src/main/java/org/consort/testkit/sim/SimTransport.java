@@ -50,6 +50,11 @@ final class SimTransport implements Transport {
     }
 
     @Override
+    public boolean givesCrashEvidence() {
+        return true;
+    }
+
+    @Override
     public boolean verifiesNames() {
         return type.equals(TLS);
     }

@@ -95,7 +95,8 @@ final class Ending {
                 parts.recovery::close,
                 parts.protocolUpdate::close,
                 parts.transportUpdate::close,
-                () -> parts.crashReports.close(hasLeft),
+                parts.lastView::close,
+                () -> parts.ownReport.close(hasLeft),
                 parts.sender::close,
                 parts.paths::close,
                 // The last step waits for a running restore, so that the next incarnation's state machines are created

@@ -98,7 +98,8 @@ public final class LocalMember {
         context.status().started(context.executor(), parts.models::conditions);
         context.environment().watch(new MemberInvariants(parts));
         owner.memberCreated(this);
-        parts.crashReports.begin();
+        parts.ownReport.begin();
+        parts.lastView.begin();
         parts.recovery.begin();
         dutyCycle.deadline(context.now());
         dutyCycle.end();

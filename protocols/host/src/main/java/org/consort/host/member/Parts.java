@@ -4,6 +4,8 @@ import java.util.Collection;
 import java.util.Optional;
 import org.consort.MemberId;
 import org.consort.host.admission.copies.CrashReports;
+import org.consort.host.admission.copies.LastViewReader;
+import org.consort.host.admission.copies.OwnCrashReport;
 import org.consort.host.admission.copies.RemainingCopies;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.join.AdmissionPolicy;
@@ -93,6 +95,8 @@ final class Parts {
     final GroupSearch search;
     final Membership membership;
     final Heartbeats heartbeats;
+    final LastViewReader lastView;
+    final OwnCrashReport ownReport;
     final CrashReports crashReports;
     final Replicas replicas;
     final GroupRecovery recovery;
@@ -156,7 +160,9 @@ final class Parts {
         search = new GroupSearch(context, peers, paths, owner.seeds(), learned);
         membership = new Membership(context, state, applier, epochs, driver, peers, submissions);
         heartbeats = new Heartbeats(context, state, peers, sender, detector, storage);
-        crashReports = new CrashReports(context, state, retained, peers, sender, epochs, search::addCandidate, storage);
+        lastView = new LastViewReader(context, storage.disk(), search::addCandidate);
+        ownReport = new OwnCrashReport(context, state, retained, peers, storage.disk());
+        crashReports = new CrashReports(context, state, retained, peers, sender, epochs, ownReport);
         PeerLinks peerLinks = new PeerLinks(peers, sender);
         TransportRedirect redirect = new TransportRedirect(context, state, this::hasSponsor);
         admission = new AdmissionPolicy(context, state, peerLinks);
@@ -183,18 +189,38 @@ final class Parts {
                 peerLinks,
                 search,
                 recovery,
-                crashReports,
+                lastView,
+                ownReport,
                 redirect,
                 backup,
                 owner.rescue());
         retention = new LogRetention(context, state, peerLinks);
         sponsor = new Sponsor(
-                context, state, peerLinks, retention, admission, joiner, replicas, crashReports, remainingCopies);
+                context,
+                state,
+                peerLinks,
+                retention,
+                admission,
+                joiner,
+                replicas,
+                crashReports,
+                ownReport,
+                remainingCopies);
         merge = new PartitionMerge(context, state, retained, heartbeats::ownSide);
 
         // Creates the components that change the protocol stack and update its bundles.
         stackChange = new StackChange(
-                context, state, membership, epochs, storage, paths, submissions, orderingWatchdog, pauses, silence);
+                context,
+                state,
+                membership,
+                epochs,
+                storage,
+                paths,
+                submissions,
+                orderingWatchdog,
+                pauses,
+                silence,
+                ownReport::requireReporter);
         forcedChange = new ForcedStackChange(
                 context,
                 state,
@@ -233,7 +259,8 @@ final class Parts {
      */
     private void subscribe() {
         membership.subscribe(recovery, retention);
-        membership.subscribe(sponsor, statistics, admission, crashReports, cleanup, driver, reads, merge, votes);
+        membership.subscribe(sponsor, statistics, admission, ownReport, crashReports);
+        membership.subscribe(cleanup, driver, reads, merge, votes);
         membership.subscribe(direct, upgrade, logs, reporter, stackChange, heartbeats, protocolUpdate);
     }
 

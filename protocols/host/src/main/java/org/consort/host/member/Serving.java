@@ -65,7 +65,7 @@ final class Serving implements Role {
         if (parts.context.hasEnded()) {
             return;
         }
-        parts.crashReports.renew(now);
+        parts.ownReport.renew(now);
         parts.detector.tick(now);
         parts.sponsor.tick(now);
         parts.backpressure.limitWrites(parts.sponsor.writeLimit(now), parts.storage.isLogTooLong(), now);

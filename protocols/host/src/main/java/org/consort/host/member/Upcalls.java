@@ -153,7 +153,7 @@ final class Upcalls implements Parts.Calls {
 
     @Override
     public boolean recordExclusion(Collection<MemberId> members) {
-        return parts().crashReports.recordExclusion(members);
+        return parts().ownReport.recordExclusion(members);
     }
 
     @Override
@@ -169,7 +169,7 @@ final class Upcalls implements Parts.Calls {
 
     @Override
     public void includes(MemberId id) {
-        parts().crashReports.includes(id);
+        parts().ownReport.includes(id);
     }
 
     @Override

@@ -91,6 +91,11 @@ public abstract class LinkTransport<C extends LinkChannel, L extends LinkEventLo
     }
 
     @Override
+    public boolean givesCrashEvidence() {
+        return settings.crashEvidence();
+    }
+
+    @Override
     public Channel open(ChannelRequest request, ChannelHandler handler) {
         return channels.open(request, address(), () -> {
             L loop = loops.acquire(this::startLoop);

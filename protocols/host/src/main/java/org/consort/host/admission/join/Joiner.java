@@ -12,7 +12,8 @@ import org.consort.Outcome;
 import org.consort.ProtocolStack;
 import org.consort.StackChangeResult;
 import org.consort.View;
-import org.consort.host.admission.copies.CrashReports;
+import org.consort.host.admission.copies.LastViewReader;
+import org.consort.host.admission.copies.OwnCrashReport;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.discovery.Seeds.Seed;
 import org.consort.host.admission.discovery.Seeds.Status;
@@ -84,7 +85,8 @@ public final class Joiner {
     private final PeerLinks peers;
     private final GroupSearch search;
     private final GroupRecovery recovery;
-    private final CrashReports crashReports;
+    private final LastViewReader lastView;
+    private final OwnCrashReport ownReport;
     private final TransportRedirect redirect;
     private final RetainedStateRestart retainedRestart;
     private final BootstrapRules bootstrap;
@@ -101,7 +103,8 @@ public final class Joiner {
             PeerLinks peers,
             GroupSearch search,
             GroupRecovery recovery,
-            CrashReports crashReports,
+            LastViewReader lastView,
+            OwnCrashReport ownReport,
             TransportRedirect redirect,
             BackupRestore backup,
             StateRescue rescue) {
@@ -113,10 +116,11 @@ public final class Joiner {
         this.peers = peers;
         this.search = search;
         this.recovery = recovery;
-        this.crashReports = crashReports;
+        this.lastView = lastView;
+        this.ownReport = ownReport;
         this.redirect = redirect;
         this.retainedRestart =
-                new RetainedStateRestart(context, state, retained, membership, models, search, redirect, crashReports);
+                new RetainedStateRestart(context, state, retained, membership, models, search, redirect, ownReport);
         this.bootstrap = new BootstrapRules(context, state, search.seeds(), rescue);
         this.backup = backup;
     }
@@ -127,7 +131,7 @@ public final class Joiner {
      * Advances the search for the group. Called at every tick while this node is searching, and when a link comes up.
      */
     public void search(long nowNanos) {
-        if (!crashReports.isReading() && !retainedRestart.isBusy()) {
+        if (!lastView.isReading() && !retainedRestart.isBusy()) {
             if (recovery.hasLog()) {
                 state.memberAddresses().forEach(search::addCandidate);
             }
@@ -188,7 +192,7 @@ public final class Joiner {
      */
     private FirstLog firstLog() {
         FirstLog agreed = recovery.firstLog();
-        return !recovery.hasLog() && crashReports.wasLastOn(agreed.timeline()) ? agreed : FirstLog.NONE;
+        return !recovery.hasLog() && lastView.wasLastOn(agreed.timeline()) ? agreed : FirstLog.NONE;
     }
 
     // ---- 2. answer
@@ -364,7 +368,7 @@ public final class Joiner {
             return false;
         }
         if (!membership.prepareProtocol()
-                || !crashReports.isPrepared(() -> receiver().ifPresent(coming -> coming.tick(context.now())))) {
+                || !ownReport.isPrepared(() -> receiver().ifPresent(coming -> coming.tick(context.now())))) {
             return false;
         }
         membership.caughtUp();
@@ -503,7 +507,7 @@ public final class Joiner {
     JoinResponse notInGroup(JoinRequest request) {
         List<String> addresses = search.onJoinRequest(request.joiner());
         StateCopy own = recovery.describe();
-        if (context.phase() == Phase.READING || crashReports.isReading() || recovery.hasLog()) {
+        if (context.phase() == Phase.READING || lastView.isReading() || recovery.hasLog()) {
             String why = recovery.hasLog() ? "" : "this node is reading its files: ";
             return new JoinResponse(
                     JoinResponse.Verdict.WAIT,

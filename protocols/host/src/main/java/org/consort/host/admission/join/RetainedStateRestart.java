@@ -14,7 +14,7 @@ import org.consort.ProtocolStack;
 import org.consort.Receipt;
 import org.consort.StackChangeResult;
 import org.consort.View;
-import org.consort.host.admission.copies.CrashReports;
+import org.consort.host.admission.copies.OwnCrashReport;
 import org.consort.host.admission.discovery.GroupSearch;
 import org.consort.host.admission.policy.RecoveryPolicy.Action;
 import org.consort.host.base.metrics.ForceAdvice;
@@ -57,7 +57,7 @@ final class RetainedStateRestart {
     private final MemberModels models;
     private final GroupSearch search;
     private final TransportRedirect redirect;
-    private final CrashReports crashReports;
+    private final OwnCrashReport ownReport;
     private Optional<ForceRequest> forced = Optional.empty();
     private boolean wasRefused;
 
@@ -75,8 +75,8 @@ final class RetainedStateRestart {
             MemberModels models,
             GroupSearch search,
             TransportRedirect redirect,
-            CrashReports crashReports) {
-        this.crashReports = crashReports;
+            OwnCrashReport ownReport) {
+        this.ownReport = ownReport;
         this.context = context;
         this.state = state;
         this.retained = retained;
@@ -311,7 +311,7 @@ final class RetainedStateRestart {
             try {
                 saved.files().mark(true);
                 context.execute(() -> {
-                    if (crashReports.isPrepared(then)) {
+                    if (ownReport.isPrepared(then)) {
                         then.run();
                     }
                 });

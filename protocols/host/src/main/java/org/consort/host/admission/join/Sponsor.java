@@ -11,6 +11,7 @@ import org.consort.MemberId;
 import org.consort.View;
 import org.consort.VoterId;
 import org.consort.host.admission.copies.CrashReports;
+import org.consort.host.admission.copies.OwnCrashReport;
 import org.consort.host.admission.copies.RemainingCopies;
 import org.consort.host.admission.transfer.Credit;
 import org.consort.host.admission.transfer.JoinThrottle;
@@ -62,6 +63,7 @@ public final class Sponsor implements MembershipListener {
     private final Joiner joiner;
     private final Replicas replicas;
     private final CrashReports crashReports;
+    private final OwnCrashReport ownReport;
     private final RemainingCopies remainingCopies;
 
     private final long silenceLimitNanos;
@@ -84,6 +86,7 @@ public final class Sponsor implements MembershipListener {
             Joiner joiner,
             Replicas replicas,
             CrashReports crashReports,
+            OwnCrashReport ownReport,
             RemainingCopies remainingCopies) {
         this.context = context;
         this.failing = context.conditions().source(Kind.TRANSFER_FAILING);
@@ -94,6 +97,7 @@ public final class Sponsor implements MembershipListener {
         this.joiner = joiner;
         this.replicas = replicas;
         this.crashReports = crashReports;
+        this.ownReport = ownReport;
         this.remainingCopies = remainingCopies;
         HostSettings.Timing timing = context.settings().timing();
         this.silenceLimitNanos = 3 * timing.suspicionNanos();
@@ -352,7 +356,7 @@ public final class Sponsor implements MembershipListener {
                 outgoing.isRecorded = true;
                 // Records the joiner on disk, because if this member fails now, the joiner may be the only node that
                 // has the state.
-                crashReports.recordJoiner(outgoing.joiner);
+                ownReport.recordJoiner(outgoing.joiner);
             }
             if (outgoing.isComplete && outgoing.stream.processed() == outgoing.stream.end()) {
                 arrived(from);
@@ -404,11 +408,11 @@ public final class Sponsor implements MembershipListener {
                 // The group's stack or state has changed since the join request. The joiner will repeat the request,
                 // and then receive the reason for the refusal.
                 peers.send(from, FrameKind.ENDED, new ByteWriter().putLong(transfer), nowNanos);
-                crashReports.forget(from);
+                ownReport.forget(from);
                 end(from);
                 return;
             }
-            if (crashReports.recordJoiner(outgoing.joiner)) {
+            if (ownReport.recordJoiner(outgoing.joiner)) {
                 state.protocol().admit(outgoing.joiner, nowNanos);
             }
         }
@@ -503,7 +507,7 @@ public final class Sponsor implements MembershipListener {
                 LOG.info("group={} joiner={} transfer={}", context.name(), id, gone ? "given-up" : "broken");
                 countRestart(id, outgoing);
                 if (!outgoing.isComplete && !outgoing.isCatchUp && !state.view().contains(id)) {
-                    crashReports.forget(id);
+                    ownReport.forget(id);
                 }
                 end(id);
             } else {

@@ -17,6 +17,7 @@ public final class UpdatableTransport implements Transport {
     private final String name;
     private volatile boolean isExposed;
     private volatile boolean verifiesNames;
+    private volatile boolean givesCrashEvidence;
     private volatile String type;
     private volatile String address;
     private final GroupSecurity security;
@@ -27,6 +28,7 @@ public final class UpdatableTransport implements Transport {
         this.name = name;
         this.isExposed = transport.isExposed();
         this.verifiesNames = transport.verifiesNames();
+        this.givesCrashEvidence = transport.givesCrashEvidence();
         this.security = security;
         this.type = transport.type();
         this.address = transport.address();
@@ -55,6 +57,11 @@ public final class UpdatableTransport implements Transport {
     @Override
     public boolean isExposed() {
         return isExposed;
+    }
+
+    @Override
+    public boolean givesCrashEvidence() {
+        return givesCrashEvidence;
     }
 
     @Override
@@ -105,6 +112,7 @@ public final class UpdatableTransport implements Transport {
     public synchronized void enter(Transport next) {
         isExposed = next.isExposed();
         verifiesNames = next.verifiesNames();
+        givesCrashEvidence = next.givesCrashEvidence();
         type = next.type();
         address = next.address();
         present = Optional.of(next);

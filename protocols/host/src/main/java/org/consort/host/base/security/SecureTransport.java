@@ -51,6 +51,11 @@ final class SecureTransport implements Transport {
     }
 
     @Override
+    public boolean givesCrashEvidence() {
+        return open.givesCrashEvidence();
+    }
+
+    @Override
     public boolean verifiesNames() {
         return open.verifiesNames();
     }

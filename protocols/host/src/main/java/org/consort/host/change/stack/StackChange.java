@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.Outcome;
@@ -80,6 +81,9 @@ public final class StackChange implements MembershipListener {
     private final SubmissionQueue submissions;
     private final OrderingWatchdog orderingWatchdog;
     private final PauseMeter pauses;
+    /** Puts this member's report into the crash reporter, and returns true once it is there. */
+    private final BooleanSupplier requireReporter;
+
     private final StackVote vote;
     private final TransportMigration migration;
     private final Map<Long, CompletableFuture<Outcome<StackChangeResult>>> own = new HashMap<>();
@@ -117,7 +121,9 @@ public final class StackChange implements MembershipListener {
             SubmissionQueue submissions,
             OrderingWatchdog orderingWatchdog,
             PauseMeter pauses,
-            SilenceDetector silence) {
+            SilenceDetector silence,
+            BooleanSupplier requireReporter) {
+        this.requireReporter = requireReporter;
         this.context = context;
         this.state = state;
         this.membership = membership;
@@ -345,7 +351,9 @@ public final class StackChange implements MembershipListener {
                 .or(() -> state.stackOf(wanted, paths.at(wanted.transport()).orElseThrow()))
                 .orElseThrow();
         try {
-            return epochs.prepare(stack, view, context.now()) ? prepareDisk(stack) : Optional.empty();
+            return epochs.prepare(stack, view, context.now()) && isReportable(stack)
+                    ? prepareDisk(stack)
+                    : Optional.empty();
         } catch (Exception | Error e) {
             LOG.error("CONSORT-H108 group={} stack=\"{}\" can't be created on this node", context.name(), wanted, e);
             if (!InstalledProtocol.isRefusal(e)) {
@@ -353,6 +361,14 @@ public final class StackChange implements MembershipListener {
             }
             return Optional.of(Readiness.refused(InstalledProtocol.describeFailure(stack.factory(), e)));
         }
+    }
+
+    /**
+     * Returns true if the members would learn of this member's crash on the given stack. They may begin the new epoch
+     * as soon as this member has agreed, and a durable group may have run without a crash reporter.
+     */
+    private boolean isReportable(ResolvedStack stack) {
+        return !state.isDurable() || !stack.isInMemory() || requireReporter.getAsBoolean();
     }
 
     private Optional<Readiness> prepareDisk(ResolvedStack stack) {

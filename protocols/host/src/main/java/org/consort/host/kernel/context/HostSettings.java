@@ -27,6 +27,7 @@ import org.consort.spi.Settings;
  *     group; otherwise 0
  * @param abstractions the names of the group's models; empty for all installed models
  * @param directInline whether direct messages are delivered on the group's thread
+ * @param crashReporter when this node uses the crash reporter for the group
  * @param security the protection of the group's links
  */
 public record HostSettings(
@@ -38,6 +39,7 @@ public record HostSettings(
         int bootstrapQuorum,
         List<String> abstractions,
         boolean directInline,
+        Reporting crashReporter,
         SecuritySettings security) {
 
     /** The smallest {@code transfer.window.bytes}. */
@@ -80,6 +82,7 @@ public record HostSettings(
             "bootstrap.quorum",
             "abstractions",
             "direct.inline",
+            "crash.reporter",
             "workers");
 
     /** Maps the former names of renamed settings to their current names. */
@@ -101,6 +104,15 @@ public record HostSettings(
          */
         ALWAYS,
         /** The node never bootstraps the group, and only joins it. */
+        NEVER
+    }
+
+    /** Specifies when a member gives its crash report to the crash reporter, which is a second process. */
+    public enum Reporting {
+        /** The member uses the reporter if its group depends on the report. */
+        AUTO,
+        ALWAYS,
+        /** The other members get the report only when the node has restarted, as after a power loss. */
         NEVER
     }
 
@@ -213,6 +225,7 @@ public record HostSettings(
                 bootstrapQuorum(settings, group, bootstrap),
                 Settings.items(settings.text("abstractions", "")),
                 settings.flag("direct.inline", false),
+                settings.choice("crash.reporter", Reporting.AUTO),
                 security);
     }
 

@@ -141,6 +141,11 @@ public final class GroupModules {
         return Objects.requireNonNull(transports.get(name));
     }
 
+    /** See {@link Transport#givesCrashEvidence}. Returns false for a transport that the group has not used. */
+    public synchronized boolean givesCrashEvidence(String name) {
+        return hasReplaceable(name) && replaceable(name).givesCrashEvidence();
+    }
+
     /**
      * Returns true if this node is configured with a transport of the given name. Only such a transport is opened at
      * another node's request.
