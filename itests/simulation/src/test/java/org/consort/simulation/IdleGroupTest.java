@@ -1,5 +1,6 @@
 package org.consort.simulation;
 
+import static org.consort.testkit.sim.VirtualClock.MILLI;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the heartbeat traffic and the failure detection of an idle group, with the default timeouts. */
@@ -98,6 +100,42 @@ class IdleGroupTest extends Scenarios {
         assertEquals(3, cluster.group("n0").view().size());
         cluster.run(1_000);
         assertEquals(2, cluster.group("n0").view().size());
+    }
+
+    /** A lock holder asks for read points at this rate. */
+    private void keepReading(String name) {
+        cluster.group(name).readPoint();
+        cluster.after(100 * MILLI, () -> keepReading(name));
+    }
+
+    @Test
+    void reads_that_need_no_frame_leave_a_member_idle() {
+        assumeRing("the quorum protocol needs frames for a read");
+        start(2);
+        long idle = framesIn(12_000);
+
+        keepReading("n0");
+
+        assertEquals(idle, framesIn(12_000), 2);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"n0, n1", "n1, n0"})
+    void idle_member_that_reads_suspects_a_silent_member_as_soon_as_an_active_one(String reader, String silent) {
+        assumeRing("the quorum protocol needs frames for a read");
+        start(2);
+        keepReading(reader);
+        long framesOfSilent = 0;
+        while (framesOfSilent == 0) {
+            framesOfSilent =
+                    cluster.framesIn(10, (from, to, frame) -> from.name().equals(silent));
+        }
+
+        cluster.pause(silent);
+        cluster.run(1_980);
+        assertEquals(0, cluster.group(reader).statistics().number("suspicions"));
+        cluster.run(230);
+        assertEquals(1, cluster.group(reader).statistics().number("suspicions"));
     }
 
     @Test

@@ -76,7 +76,10 @@ final class CommonWork implements DutyCycle.Work {
                 parts.driver.submitWaiting(parts.state.ordinal(), now);
                 wasWindowFull = parts.submissions.hasWaiting() && !protocolAccepts();
             }
-            parts.reads.ask(now);
+            if (parts.reads.ask(now)) {
+                // A member that only reads may tick at the idle rate, which must not delay its suspicions.
+                parts.silence.dateSigns(now);
+            }
             parts.epochs.flush(now);
         } while (parts.epochs.isEnding());
         parts.storage.burstEnd(parts.state, now);

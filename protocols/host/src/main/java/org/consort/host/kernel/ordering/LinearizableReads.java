@@ -127,7 +127,8 @@ public final class LinearizableReads implements MembershipListener {
         if (refused != null) {
             then.accept(refused.asFailure());
         } else if (wake) {
-            context.execute(() -> {});
+            // A task would end the member's idle state, although the protocol may answer without sending a frame.
+            context.wakeUp();
         }
     }
 
@@ -158,12 +159,15 @@ public final class LinearizableReads implements MembershipListener {
         }
     }
 
-    /** Sends one request to the protocol for all waiting reads, unless too many requests are in flight. */
-    public void ask(long nowNanos) {
+    /**
+     * Sends one request to the protocol for all waiting reads, unless too many requests are in flight. Returns false if
+     * there was nothing to ask for.
+     */
+    public boolean ask(long nowNanos) {
         take(nowNanos);
         Protocol protocol = epochs.protocolOrNull();
         if (protocol == null || waiting.isEmpty() || state.excluded().isPresent()) {
-            return;
+            return false;
         }
         if (asked.size() + ordered.size()
                 < (nowNanos - requestedNanos < PATIENCE_NANOS ? REQUESTS_LIMIT : SLOW_REQUESTS_LIMIT)) {
@@ -178,6 +182,7 @@ public final class LinearizableReads implements MembershipListener {
                 order(token, all);
             }
         }
+        return true;
     }
 
     private void take(long nowNanos) {

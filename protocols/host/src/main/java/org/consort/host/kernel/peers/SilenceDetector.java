@@ -33,6 +33,8 @@ public final class SilenceDetector {
         private long silentUntilNanos;
         private long graceUntilNanos = Long.MIN_VALUE;
         private boolean heard;
+        /** The time by which the latest frame had arrived, or {@code Long.MAX_VALUE} if only a tick will tell. */
+        private long arrivedByNanos = Long.MAX_VALUE;
         /** True if the timeout was already restarted once during the current silence, after a network outage. */
         private boolean wasTimeoutRestarted;
 
@@ -55,10 +57,11 @@ public final class SilenceDetector {
         }
 
         /**
-         * Records that a frame has arrived from the member. It only sets a flag, because it is called on the hot path.
+         * Records that a frame has arrived from the member. It reads no clock, because it is called on the hot path.
          */
         public void alive() {
             heard = true;
+            arrivedByNanos = Long.MAX_VALUE;
         }
     }
 
@@ -130,6 +133,15 @@ public final class SilenceDetector {
         return nowNanos < resumingUntilNanos || nowNanos - tickNanos - LONG_PAUSE_NANOS > tickedNanos;
     }
 
+    /** Counts the silence after the frames that have arrived so far from now, and not from the next tick. */
+    public void dateSigns(long nowNanos) {
+        for (Liveness sign : signs.values()) {
+            if (sign.heard) {
+                sign.arrivedByNanos = Math.min(sign.arrivedByNanos, nowNanos);
+            }
+        }
+    }
+
     /** Checks all members for silence. Called at every tick, with the time by which the tick is late. */
     public void tick(long nowNanos, long lateNanos) {
         boolean paused = lateNanos > Math.max(tickNanos, timeoutNanos / 8);
@@ -144,6 +156,7 @@ public final class SilenceDetector {
         for (Liveness sign : all) {
             if (paused) {
                 sign.lastHeardNanos = Math.min(nowNanos, sign.lastHeardNanos + lateNanos);
+                sign.arrivedByNanos = Long.MAX_VALUE;
             }
         }
         for (Liveness sign : all) {
@@ -218,7 +231,8 @@ public final class SilenceDetector {
     }
 
     private static long silenceNanos(Liveness sign, long nowNanos) {
-        return nowNanos - Math.max(sign.lastHeardNanos, Math.min(sign.silentUntilNanos, nowNanos));
+        long heardNanos = Math.min(sign.lastHeardNanos, sign.arrivedByNanos);
+        return nowNanos - Math.max(heardNanos, Math.min(sign.silentUntilNanos, nowNanos));
     }
 
     /**
