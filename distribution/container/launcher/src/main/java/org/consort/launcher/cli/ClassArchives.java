@@ -18,39 +18,29 @@ final class ClassArchives {
 
     private ClassArchives() {}
 
-    /**
-     * Two containers form a group, and the first is killed. The archive is taken from the second container, so it
-     * includes the classes that are needed when a member dies.
-     */
+    /** Writes an archive to the given file. */
+    private interface Dump {
+        void to(Path draft) throws IOException;
+    }
+
+    /** Creates the archives that are missing. The failure of one does not affect the other. */
     static void create(Path base) throws IOException {
-        Path archive = ContainerProcess.classArchive(base);
+        Optional<Path> containers =
+                Optional.of(ContainerProcess.classArchive(base)).filter(file -> !Files.isReadable(file));
         // The script names the commands' archive, because it has to find it before Java runs.
         Optional<Path> commands = Optional.ofNullable(System.getProperty("consort.classes"))
                 .map(Path::of)
                 .filter(file -> !Files.isReadable(file));
-        if (Files.isReadable(archive) && commands.isEmpty() || !Files.isWritable(base.resolve("lib"))) {
+        if (containers.isEmpty() && commands.isEmpty() || !Files.isWritable(base.resolve("lib"))) {
             return;
         }
         System.out.println("archiving classes, so that containers and commands start faster");
         Path folder = Files.createTempDirectory("consort-prepare-");
-        Lifecycle bootstrapNode = new Lifecycle(base, folder.resolve("first"));
-        Lifecycle joiner = new Lifecycle(base, folder.resolve("joiner"));
+        Path home = folder.resolve("first");
         try {
-            Process first = bootstrapNode.startTemporary(List.of(), List.of());
-            if (commands.isPresent()) {
-                archiveCommand(base, folder.resolve("first"), commands.get());
-            }
-            Process second = joiner.startTemporary(
-                    bootstrapNode.findInLog(0, ".*listening port=(\\d+).*", "seeds = 127.0.0.1:$1"),
-                    List.of(DUMP + draftOf(archive)));
-            first.destroyForcibly();
-            ContainerProcess.await(
-                    Duration.ofSeconds(5),
-                    () -> !joiner.findInLog(0, ".*members=\\[joiner[^,]*] previous=.*", "")
-                            .isEmpty());
-            second.destroy();
-            second.onExit().join();
-            publish(archive);
+            Process first = new Lifecycle(base, home).startTemporary(List.of(), List.of());
+            commands.ifPresent(archive -> publish(archive, draft -> dumpCommand(base, home, draft)));
+            containers.ifPresent(archive -> publish(archive, draft -> dumpContainer(base, home, first, draft)));
         } catch (IOException | CommandException e) {
             System.err.println("consort: continuing without a class archive: " + e);
         } finally {
@@ -62,11 +52,41 @@ final class ClassArchives {
         }
     }
 
+    /** Dumps an archive under another name first, so that no JVM maps an incomplete one. */
+    private static void publish(Path archive, Dump dump) {
+        Path draft = Path.of(archive + "." + ProcessHandle.current().pid());
+        try {
+            dump.to(draft);
+            Files.move(draft, archive, StandardCopyOption.REPLACE_EXISTING);
+        } catch (IOException | CommandException e) {
+            draft.toFile().delete();
+            System.err.println("consort: continuing without the class archive " + archive + ": " + e);
+        }
+    }
+
+    /**
+     * Archives the classes of a second container that joins the first. The first is then killed, so that the archive
+     * includes the classes that are needed when a member dies.
+     */
+    private static void dumpContainer(Path base, Path firstHome, Process first, Path draft) throws IOException {
+        Lifecycle joiner = new Lifecycle(base, firstHome.resolveSibling("joiner"));
+        Process second = joiner.startTemporary(
+                new Lifecycle(base, firstHome).findInLog(0, ".*listening port=(\\d+).*", "seeds = 127.0.0.1:$1"),
+                List.of(DUMP + draft));
+        first.destroyForcibly();
+        ContainerProcess.await(
+                Duration.ofSeconds(5),
+                () -> !joiner.findInLog(0, ".*members=\\[joiner[^,]*] previous=.*", "")
+                        .isEmpty());
+        second.destroy();
+        second.onExit().join();
+    }
+
     /** Archives the classes of a typical command, with the class path of this one. */
-    private static void archiveCommand(Path base, Path home, Path archive) throws IOException {
+    private static void dumpCommand(Path base, Path home, Path draft) throws IOException {
         ProcessBuilder command = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
-                DUMP + draftOf(archive),
+                DUMP + draft,
                 "-cp",
                 System.getProperty("java.class.path"),
                 "-Dconsort.base=" + base,
@@ -82,14 +102,5 @@ final class ClassArchives {
                 .start()
                 .onExit()
                 .join();
-        publish(archive);
-    }
-
-    private static Path draftOf(Path archive) {
-        return Path.of(archive + "." + ProcessHandle.current().pid());
-    }
-
-    private static void publish(Path archive) throws IOException {
-        Files.move(draftOf(archive), archive, StandardCopyOption.REPLACE_EXISTING);
     }
 }
