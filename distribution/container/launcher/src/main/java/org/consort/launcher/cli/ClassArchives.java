@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.consort.commands.CommandException;
@@ -82,7 +83,18 @@ final class ClassArchives {
         second.onExit().join();
     }
 
-    /** Archives the classes of a typical command, with the class path of this one. */
+    /** Runs typical commands on the node whose home is the argument, so that this JVM loads their classes. */
+    public static void main(String[] arguments) throws InterruptedException, ReflectiveOperationException {
+        Main.nameSelectorProvider();
+        for (String command : List.of("status", "db create table", "db put table key value", "db get table key")) {
+            List<String> words = new ArrayList<>(List.of(command.split(" ")));
+            words.addAll(List.of("--home", arguments[0]));
+            Main.run(words);
+        }
+        System.exit(0);
+    }
+
+    /** Archives the classes of typical commands, with the class path of this one. */
     private static void dumpCommand(Path base, Path home, Path draft) throws IOException {
         ProcessBuilder command = new ProcessBuilder(
                 System.getProperty("java.home") + "/bin/java",
@@ -90,10 +102,7 @@ final class ClassArchives {
                 "-cp",
                 System.getProperty("java.class.path"),
                 "-Dconsort.base=" + base,
-                Main.class.getName(),
-                "db",
-                "tables",
-                "--home",
+                ClassArchives.class.getName(),
                 home.toString());
         // These variables could send the command to another node, or attach an agent.
         command.environment().keySet().removeIf(name -> name.startsWith("CONSORT_") || name.contains("JAVA_"));

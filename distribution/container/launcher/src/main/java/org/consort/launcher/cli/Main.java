@@ -34,7 +34,19 @@ public final class Main {
 
     /** Runs a command, and exits. */
     public static void main(String[] arguments) throws InterruptedException, ReflectiveOperationException {
+        nameSelectorProvider();
         System.exit(run(List.of(arguments)));
+    }
+
+    /**
+     * Names the JDK's default provider of sockets on Linux. The JDK would otherwise open every jar on the class path to
+     * look for another one, which takes a fifth of a command's time.
+     */
+    static void nameSelectorProvider() {
+        String provider = "sun.nio.ch.EPollSelectorProvider";
+        if (Class.forName(Object.class.getModule(), provider) != null) {
+            System.getProperties().putIfAbsent("java.nio.channels.spi.SelectorProvider", provider);
+        }
     }
 
     /** Runs a command, and returns its exit code. */
