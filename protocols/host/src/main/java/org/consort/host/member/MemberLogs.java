@@ -102,6 +102,9 @@ final class MemberLogs implements MembershipListener {
 
     /** Returns the voters that are not in the view, or whose logs are not on disk. */
     List<VoterId> missingVoters(long nowNanos) {
+        if (state.voters().ids().isEmpty()) {
+            return List.of();
+        }
         return state.voters().ids().stream()
                 .filter(voter -> nowNanos >= reportOf(voter).countsUntilNanos())
                 .toList();

@@ -1,10 +1,12 @@
 package org.consort.host.member;
 
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.consort.MemberId;
 import org.consort.PlainText;
 import org.consort.Statistics;
@@ -53,7 +55,7 @@ final class MemberStatistics implements MembershipListener {
     private final Epochs epochs;
     private final Map<MemberId, ReceivedReport> heard = new HashMap<>();
     private final Map<MemberId, Departure> gone = new LinkedHashMap<>();
-    private volatile Statistics published = Statistics.NONE;
+    private volatile List<Consumer<Statistics.Builder>> published = List.of();
     private volatile Map<String, Departure> departuresByName = Map.of();
     private volatile boolean hasLastCopy;
     private MemberReport.Capacity reported;
@@ -228,25 +230,26 @@ final class MemberStatistics implements MembershipListener {
         while (gone.size() > REMEMBERED) {
             gone.remove(gone.keySet().iterator().next());
         }
-        Statistics.Builder all = Statistics.builder();
+        List<Consumer<Statistics.Builder>> rows = new ArrayList<>();
         Map<String, Departure> departures = new HashMap<>();
         gone.forEach((id, why) -> {
             departures.put(id.name(), why);
-            all.put(name(id, "left"), why.label());
+            rows.add(all -> all.put(name(id, "left"), why.label()));
         });
         departuresByName = departures;
         // Lags are measured from the most advanced member, so this member is itself behind if another member is ahead
         // of it.
-        long ahead =
-                heard.values().stream().mapToLong(each -> -each.behind()).max().orElse(0);
-        ahead = Math.max(0, ahead);
-        put(all, context.self(), own(context.now(), 0), ahead);
+        long ahead = Math.max(
+                0,
+                heard.values().stream().mapToLong(each -> -each.behind()).max().orElse(0));
+        MemberReport own = own(context.now(), 0);
+        rows.add(all -> put(all, context.self(), own, ahead));
         for (Peer peer : peers.members()) {
-            put(all, peer, heard.get(peer.id), ahead);
+            rows.add(rowOf(peer, heard.get(peer.id), ahead));
         }
-        all.put("response.timeout.ms", response.ownNanos() / 1_000_000);
+        rows.add(all -> all.put("response.timeout.ms", own.responseNanos() / 1_000_000));
         hasLastCopy = state.hasLastCopy();
-        published = all.build();
+        published = rows;
     }
 
     /**
@@ -279,19 +282,24 @@ final class MemberStatistics implements MembershipListener {
         };
     }
 
-    private void put(Statistics.Builder all, Peer peer, @Nullable ReceivedReport last, long ahead) {
-        all.put(name(peer.id, "link.to"), peer.isOutboundUp());
-        all.put(name(peer.id, "link.from"), peer.isInboundUp());
-        all.put(name(peer.id, "suspected"), detector.suspects(peer, context.now()));
+    private Consumer<Statistics.Builder> rowOf(Peer peer, @Nullable ReceivedReport last, long ahead) {
+        boolean to = peer.isOutboundUp();
+        boolean from = peer.isInboundUp();
+        boolean suspected = detector.suspects(peer, context.now());
         long responseNanos =
                 ResponseTimeout.of(peer, context.settings().timing().responseNanos());
-        all.put(name(peer.id, "response.timeout.ms"), responseNanos / 1_000_000);
-        if (last != null) {
-            put(all, peer.id, last.report(), last.behind() + ahead);
-            if (last.roundTripNanos() > 0) {
-                all.put(name(peer.id, "round.trip.us"), last.roundTripNanos() / 1000);
+        return all -> {
+            all.put(name(peer.id, "link.to"), to);
+            all.put(name(peer.id, "link.from"), from);
+            all.put(name(peer.id, "suspected"), suspected);
+            all.put(name(peer.id, "response.timeout.ms"), responseNanos / 1_000_000);
+            if (last != null) {
+                put(all, peer.id, last.report(), last.behind() + ahead);
+                if (last.roundTripNanos() > 0) {
+                    all.put(name(peer.id, "round.trip.us"), last.roundTripNanos() / 1000);
+                }
             }
-        }
+        };
     }
 
     private static void put(Statistics.Builder all, MemberId id, MemberReport report, long behind) {
@@ -308,7 +316,7 @@ final class MemberStatistics implements MembershipListener {
 
     /** Adds the latest published statistics. May be called from any thread. */
     void describe(Statistics.Builder into) {
-        into.putAll(published);
+        published.forEach(row -> row.accept(into));
         context.notes()
                 .lastEnd()
                 .ifPresent(end -> into.put(

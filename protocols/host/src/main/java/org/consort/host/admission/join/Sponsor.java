@@ -520,6 +520,9 @@ public final class Sponsor implements MembershipListener {
      * Returns how many bytes per second each member may write so that all joiners can catch up. Called once per tick.
      */
     public long writeLimit(long nowNanos) {
+        if (transfers.isEmpty()) {
+            return JoinThrottle.UNLIMITED;
+        }
         return transfers.values().stream()
                 .filter(outgoing -> !outgoing.isCatchUp || !outgoing.isComplete)
                 .mapToLong(outgoing -> outgoing.writeLimit(nowNanos))

@@ -124,6 +124,9 @@ public final class ModelBundleUpdates {
 
     /** Returns the name of a model that is being updated or has not started yet, or empty if there is none. */
     public Optional<String> updating() {
+        if (updates.isEmpty() && postponed.isEmpty()) {
+            return Optional.empty();
+        }
         return updates.values().stream()
                 .map(update -> update.slot)
                 .filter(ModelSlot::isEnabled)

@@ -397,6 +397,9 @@ public final class GroupRecovery implements MembershipListener {
      */
     public Optional<MemberId> tick(long nowNanos) {
         overwriteWarning.tick(nowNanos);
+        if (context.isServing() && snapshotSource.isEmpty() && !replicas.hasContacts()) {
+            return Optional.empty();
+        }
         Optional<MemberId> source =
                 snapshotSource.or(() -> findSource(this::isInLaterEpoch)).or(this::trustedSource);
         snapshotSource = Optional.empty();

@@ -380,6 +380,10 @@ public final class Replicas {
         return contacts.values().stream().filter(Contact::isAccepted).map(contact -> contact.last);
     }
 
+    boolean hasContacts() {
+        return !contacts.isEmpty();
+    }
+
     /**
      * Returns the member description of the given node, or empty unless this node and the given node have accepted each
      * other.
