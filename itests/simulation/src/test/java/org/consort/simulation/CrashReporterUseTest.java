@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.consort.Group;
 import org.consort.MemberId;
@@ -49,6 +50,16 @@ class CrashReporterUseTest {
         cluster.run(5_000);
 
         cluster.groups.keySet().forEach(name -> assertEquals(isUsed, hasReport(name), name));
+    }
+
+    @Test
+    void durable_group_uses_the_reporter_if_its_transport_gives_no_evidence_of_crashes() {
+        cluster.transports = List.of("proxied");
+        cluster.settings = cluster.settings.transport("proxied").seeds("proxied-a");
+
+        startDurableGroup();
+
+        assertTrue(hasReport("a") && hasReport("b") && hasReport("c"));
     }
 
     @ParameterizedTest

@@ -48,7 +48,7 @@ public final class SimJvm {
 
     /**
      * Opens and installs a transport, whose address is {@code NAME-HOST}. A transport of the type {@code tls} reports
-     * that it uses TLS.
+     * that it uses TLS, and one of the type {@code proxied} that it gives no evidence of crashes.
      */
     public void openTransport(String name, String type) {
         bundles.startHighest(new SimMachine.Module(Fault.Part.TRANSPORT, name), new SimTransport(process, name, type));

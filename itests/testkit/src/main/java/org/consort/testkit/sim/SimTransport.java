@@ -17,6 +17,9 @@ final class SimTransport implements Transport {
     /** The type of the additional transport that reports that it uses TLS. */
     static final String TLS = "tls";
 
+    /** The type of the additional transport that reports that it gives no evidence of crashes. */
+    static final String PROXIED = "proxied";
+
     private final SimProcess process;
     private final String name;
     private final String type;
@@ -51,7 +54,7 @@ final class SimTransport implements Transport {
 
     @Override
     public boolean givesCrashEvidence() {
-        return true;
+        return !type.equals(PROXIED);
     }
 
     @Override
