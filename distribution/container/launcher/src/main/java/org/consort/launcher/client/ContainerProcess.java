@@ -28,8 +28,7 @@ public final class ContainerProcess {
     private static final String JVM_OPTIONS = """
         -Xshare:auto -Xlog:cds=off -Xlog:cds+dynamic=off -XX:MaxGCPauseMillis=50 -XX:+StartAttachListener
         -XX:CompileThresholdScaling=6 -XX:Tier4InvocationThreshold=10000 -XX:Tier4MinInvocationThreshold=2500
-        -XX:Tier4CompileThreshold=20000 -XX:Tier4BackEdgeThreshold=200000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000
-        -Dio.netty.jfr.enabled=false""";
+        -XX:Tier4CompileThreshold=20000 -XX:Tier4BackEdgeThreshold=200000 -XX:FreqInlineSize=100 -XX:InlineSmallCode=1000""";
 
     private static final String BASE_OPTION = "-Dconsort.base=";
     private static final String HOME_OPTION = "-Dconsort.home=";
