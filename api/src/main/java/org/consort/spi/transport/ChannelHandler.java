@@ -36,8 +36,8 @@ public interface ChannelHandler {
     default void frame(MemberId from, Slab slab, int offset, int length) {}
 
     /**
-     * Marks the end of a batch: all frames of one read were delivered, or a task has run. The handler should now send
-     * its pending data.
+     * Marks the end of a batch: all frames of one or more reads were delivered, or a task has run. The handler should
+     * now send its pending data.
      */
     default void burstEnd() {}
 

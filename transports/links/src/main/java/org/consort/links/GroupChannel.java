@@ -74,7 +74,8 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
         @Override
         public void burstEnd() {
-            GroupChannel.this.burstEnd();
+            guardedHandler.burstEnd();
+            flush();
         }
 
         @Override
@@ -401,8 +402,7 @@ public abstract class GroupChannel implements Channel, InboundLink.Owner {
 
     @Override
     public final void burstEnd() {
-        guardedHandler.burstEnd();
-        flush();
+        scheduleBurstEnd();
     }
 
     @Override

@@ -16,7 +16,10 @@ public interface InboundLink {
         /** Called when a frame has been received. The slab is borrowed for the call. */
         void frame(MemberId from, Slab slab, int offset, int length);
 
-        /** Called when all frames of one read have been delivered. */
+        /**
+         * Called when all frames of one read have been delivered. The group's burst ends when the loop has served all
+         * links that are ready.
+         */
         void burstEnd();
 
         /** Called when the peer has sent a goodbye message. The link will close soon. */
