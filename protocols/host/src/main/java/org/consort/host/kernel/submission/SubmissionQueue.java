@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntConsumer;
@@ -53,6 +54,7 @@ public final class SubmissionQueue {
             new Outcome.NotExecuted<>(Reason.BUSY, "the group is slower than its callers, and the queue is full");
 
     private final ReentrantLock lock = new ReentrantLock();
+    private final BlocksInFlight inFlight = new BlocksInFlight();
     private final LongAdder busy = new LongAdder();
     private final SlabPool pool;
     private final BlockBuilder[] levels = new BlockBuilder[Delivery.values().length];
@@ -79,7 +81,7 @@ public final class SubmissionQueue {
      * @param largeLimitBytes the size limit for one message, which is also the memory limit for all messages above half
      *     a block together
      * @param refusal the reason why the queue is not open yet
-     * @param wake wakes the group's thread; called on submitting threads
+     * @param wake wakes the group's thread; called on any thread
      * @param beforeWaiting throws an exception on a thread that must not wait for the futures
      */
     public SubmissionQueue(
@@ -208,7 +210,8 @@ public final class SubmissionQueue {
             if (future instanceof Submission.OfReceipt) {
                 builder.limit.accepted(seq);
             }
-            wakeNow = wakeOnce();
+            markWaiting();
+            wakeNow = !mayWaitForFrame(builder) && wakeOnce();
         } finally {
             lock.unlock();
         }
@@ -248,6 +251,7 @@ public final class SubmissionQueue {
             if (future instanceof Submission.OfReceipt) {
                 builder.limit.accepted(seq);
             }
+            markWaiting();
             wakeNow = wakeOnce();
         } finally {
             lock.unlock();
@@ -355,7 +359,11 @@ public final class SubmissionQueue {
             if (block == null) {
                 return Optional.empty();
             }
-            builder.limit.taken(builder.handedSeq(), block.length(), builder.waitingBytes(), clock.getAsLong());
+            long now = clock.getAsLong();
+            builder.limit.taken(builder.handedSeq(), block.length(), builder.waitingBytes(), now);
+            if (level == Delivery.ATOMIC) {
+                inFlight.taken(builder.handedSeq(), now);
+            }
             hasWaiting = countWaiting() > 0;
             takenLast = taken.last() ? block.slab() : null;
             return Optional.of(block);
@@ -404,17 +412,31 @@ public final class SubmissionQueue {
     public @Nullable Submission<?>[] claim(Delivery level, long seq, int count) {
         @Nullable Submission<?>[] futures = new Submission<?>[count];
         BlockBuilder builder = levels[level.ordinal()];
+        long now = clock.getAsLong();
         long taken;
+        boolean wakeNow = false;
         lock.lock();
         try {
             taken = builder.outcomes.takenNanos(seq);
             builder.outcomes.claim(seq, futures);
             builder.delivered(seq + count - 1);
+            if (level == Delivery.ATOMIC) {
+                inFlight.delivered(seq + count - 1, now);
+                // The burst may be past the point at which it takes blocks, and no further frame need follow.
+                wakeNow = inFlight.isEmpty() && !builder.isEmpty() && wakeOnce();
+            }
         } finally {
             lock.unlock();
         }
         if (taken != 0) {
-            delivered.accept(clock.getAsLong() - taken);
+            delivered.accept(now - taken);
+        }
+        try {
+            if (wakeNow) {
+                wake.run();
+            }
+        } catch (RejectedExecutionException transportClosed) {
+            // The claimed futures must reach the caller. The member is about to end, which fails the waiting ones.
         }
         return futures;
     }
@@ -546,12 +568,23 @@ public final class SubmissionQueue {
         return hasWaiting;
     }
 
-    private boolean wakeOnce() {
+    /**
+     * Returns true if the waiting submissions need not wake the group's thread. Only atomic blocks are certain to be
+     * delivered, and so to wake it.
+     */
+    private boolean mayWaitForFrame(BlockBuilder builder) {
+        return builder.level == Delivery.ATOMIC && builder.waitingBytes() < FIRST_BLOCK_BYTES && inFlight.areQueueing();
+    }
+
+    private void markWaiting() {
         // The flag is only written if it changes, because a volatile write would stall until the copied payload has
         // reached the cache.
         if (!hasWaiting) {
             hasWaiting = true;
         }
+    }
+
+    private boolean wakeOnce() {
         boolean wakeNow = !woken;
         woken = true;
         return wakeNow;
