@@ -60,6 +60,7 @@ final class DriverContexts {
                 .publicationLingerTimeoutNs(0)
                 .timerIntervalNs(TimeUnit.MILLISECONDS.toNanos(TIMER_MILLIS))
                 .driverTimeoutMs(settings.silenceMillis())
+                .sendChannelEndpointSupplier(SendEndpoint::new)
                 .receiveChannelEndpointSupplier((channel, dispatcher, status, context) -> new SetupFrameFilter(
                         new SetupFrameFilter.DriverParts(channel, dispatcher, status, context),
                         AeronSettings.MAX_TERM_BYTES,
