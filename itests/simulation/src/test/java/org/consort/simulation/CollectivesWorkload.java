@@ -29,7 +29,8 @@ final class CollectivesWorkload implements Application {
     static final int SIZE = 4;
     static final int OPERATIONS = 1_000;
     private static final int OPERATIONS_AFTER_FAULTS = 20;
-    private static final int LARGE = 600;
+    private static final int MEDIUM = 600;
+    private static final int LARGE = 5_500;
     private static final int SEVERAL_CHUNKS = 80_000;
 
     private record Position(long communicator, int operation) {}
@@ -102,7 +103,8 @@ final class CollectivesWorkload implements Application {
     private static CompletableFuture<Boolean> operation(Communicator on, SeededRandom random) {
         Set<Integer> ranks = on.members().keySet();
         int root = random.pick(List.copyOf(ranks));
-        int length = random.chance(0.003) ? SEVERAL_CHUNKS : random.chance(0.3) ? LARGE : 3;
+        int length =
+                random.chance(0.003) ? SEVERAL_CHUNKS : random.chance(0.25) ? LARGE : random.chance(0.2) ? MEDIUM : 3;
         long salt = random.below(1_000_000);
         Function<Integer, long[]> data = rank -> LongStream.range(0, ranks.contains(rank) ? length : 0)
                 .map(i -> salt + i * (rank + 1))

@@ -4,6 +4,7 @@ import java.util.List;
 import org.consort.Group;
 import org.consort.collectives.Collectives;
 import org.consort.spi.Settings;
+import org.consort.spi.WireVersion;
 import org.consort.spi.model.Model;
 import org.consort.spi.model.ModelFactory;
 import org.osgi.service.component.annotations.Component;
@@ -20,6 +21,11 @@ public final class CollectivesFactory implements ModelFactory {
     @Override
     public String name() {
         return NAME;
+    }
+
+    @Override
+    public WireVersion wire() {
+        return new WireVersion(1, Contribution.MEDIUM_LEVEL);
     }
 
     @Override

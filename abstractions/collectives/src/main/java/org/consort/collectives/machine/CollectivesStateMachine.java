@@ -73,7 +73,7 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
     @Override
     protected ByteBuffer execute(Entry entry, ByteReader in) {
         while (in.hasRemaining()) {
-            Command command = Command.read(in);
+            Command command = Command.read(in, participants.level());
             if (command.type() == Command.Type.JOIN) {
                 join(entry.sender(), command);
             } else if (communicators.containsKey(command.name())) {
@@ -116,6 +116,11 @@ final class CollectivesStateMachine extends ModelStateMachine<TreeMap<String, Co
             state.viewChanged(next);
             return !advance(state, next.index());
         });
+    }
+
+    @Override
+    public void levelChanged(int level) {
+        participants.levelChanged(level);
     }
 
     @Override

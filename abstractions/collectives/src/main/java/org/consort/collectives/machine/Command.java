@@ -28,10 +28,13 @@ record Command(Type type, String name, long token, ByteBuffer body) {
         /** Revokes the communicator. The command's body holds the reason. */
         REVOKE,
         RECOVER,
-        LEAVE
+        LEAVE,
+        /** Like {@code CALL}, with a {@linkplain Contribution#isMedium medium} contribution. */
+        MEDIUM_CALL
     }
 
-    private static final int BODY_LIMIT_BYTES = 2 * Contribution.INLINE_LIMIT_BYTES;
+    private static final int BODY_LIMIT_BYTES = 2 * Contribution.SMALL_BYTES;
+    private static final int MEDIUM_BODY_LIMIT_BYTES = 2 * Contribution.MEDIUM_BYTES;
 
     static Command of(Type type, String name, long token, Consumer<ByteWriter> body) {
         ByteWriter out = new ByteWriter();
@@ -39,10 +42,20 @@ record Command(Type type, String name, long token, ByteBuffer body) {
         return new Command(type, name, token, out.buffer());
     }
 
-    /** Reads one command. Its body is not copied: it is a view of the reader's bytes. */
-    static Command read(ByteReader in) {
+    /**
+     * Reads one command. Its body is not copied: it is a view of the reader's bytes.
+     *
+     * @param level the group's version level. A command of a higher level is malformed, as it is for an older member
+     */
+    static Command read(ByteReader in, int level) {
+        Type type = Operation.constant(Type.values(), in);
+        boolean isMedium = type == Type.MEDIUM_CALL;
+        in.check(!isMedium || level >= Contribution.MEDIUM_LEVEL, "a command of a higher level");
         return new Command(
-                Operation.constant(Type.values(), in), Names.read(in), in.getLong(), in.getBytesView(BODY_LIMIT_BYTES));
+                type,
+                Names.read(in),
+                in.getLong(),
+                in.getBytesView(isMedium ? MEDIUM_BODY_LIMIT_BYTES : BODY_LIMIT_BYTES));
     }
 
     ByteWriter write(ByteWriter out) {

@@ -80,6 +80,11 @@ final class CommunicatorState {
         }
     }
 
+    // What follows a member in a snapshot.
+    private static final int NO_CALL = 0;
+    private static final int CALL = 1;
+    private static final int MEDIUM_CALL = 2;
+
     private final String name;
     private final int size;
     private final FailureMode mode;
@@ -144,7 +149,8 @@ final class CommunicatorState {
         ByteReader body = ByteReader.of(command.body());
         ranks.values().stream().filter(isSender).findFirst().ifPresent(sender -> {
             switch (command.type()) {
-                case CALL -> called(sender, Contribution.read(body));
+                case CALL -> called(sender, Contribution.read(body, false));
+                case MEDIUM_CALL -> called(sender, Contribution.read(body, true));
                 case RECEIVED -> sender.isReady |= phase == Phase.TRANSFERRING;
                 case RECOVER -> sender.isReady |= phase == Phase.RECOVERING;
                 case REVOKE -> fail(CollectiveError.REVOKED, member.name() + " has revoked it: " + body.getText());
@@ -331,7 +337,7 @@ final class CommunicatorState {
                 .putFlag(process.isReady)
                 .putFlag(process.isNew)
                 .putFlag(process.isSpare)
-                .putFlag(process.call != null);
+                .putByte(process.call == null ? NO_CALL : process.call.isMedium() ? MEDIUM_CALL : CALL);
         if (process.call != null) {
             process.call.write(out);
         }
@@ -361,7 +367,9 @@ final class CommunicatorState {
         process.isReady = in.getFlag();
         process.isNew = in.getFlag();
         process.isSpare = in.getFlag();
-        process.call = in.getFlag() ? Contribution.read(in) : null;
+        int call = in.getByte();
+        in.check(call <= MEDIUM_CALL, "an unknown kind of call");
+        process.call = call == NO_CALL ? null : Contribution.read(in, call == MEDIUM_CALL);
         return process;
     }
 }

@@ -1,6 +1,5 @@
 package org.consort.collectives.machine;
 
-import java.lang.reflect.Array;
 import java.nio.Buffer;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -9,6 +8,7 @@ import java.nio.FloatBuffer;
 import java.nio.IntBuffer;
 import java.nio.LongBuffer;
 import java.nio.ShortBuffer;
+import java.util.Arrays;
 import org.consort.collectives.Communicator;
 import org.consort.collectives.Reduction;
 
@@ -24,7 +24,7 @@ enum ElementType {
     DOUBLE(Double.BYTES, double.class, DoubleBuffer.class);
 
     final int bytes;
-    private final Class<?> element;
+    final Class<?> element;
     private final Class<?> buffer;
 
     ElementType(int bytes, Class<?> element, Class<?> buffer) {
@@ -58,25 +58,18 @@ enum ElementType {
         return (int) length;
     }
 
-    /** Copies an array or the remaining elements of a buffer. */
-    byte[] encode(Object data) {
-        Buffer source = data instanceof Buffer given ? given.duplicate() : wrap(data);
-        byte[] encoded = new byte[length(data)];
-        copy(source, view(encoded));
-        return encoded;
+    Object copyOfRange(Object array, int from, int until) {
+        return switch (this) {
+            case BYTE -> Arrays.copyOfRange((byte[]) array, from, until);
+            case SHORT -> Arrays.copyOfRange((short[]) array, from, until);
+            case INT -> Arrays.copyOfRange((int[]) array, from, until);
+            case LONG -> Arrays.copyOfRange((long[]) array, from, until);
+            case FLOAT -> Arrays.copyOfRange((float[]) array, from, until);
+            case DOUBLE -> Arrays.copyOfRange((double[]) array, from, until);
+        };
     }
 
-    /**
-     * Decodes the bytes into a new array. Returns a buffer that wraps the array if {@code asBuffer} is true, otherwise
-     * the array.
-     */
-    Object decode(byte[] encoded, boolean asBuffer) {
-        Object array = Array.newInstance(element, encoded.length / bytes);
-        copy(view(encoded), wrap(array));
-        return asBuffer ? wrap(array) : array;
-    }
-
-    private Buffer wrap(Object array) {
+    Buffer wrap(Object array) {
         return switch (this) {
             case BYTE -> ByteBuffer.wrap((byte[]) array);
             case SHORT -> ShortBuffer.wrap((short[]) array);
@@ -87,8 +80,9 @@ enum ElementType {
         };
     }
 
-    private Buffer view(byte[] encoded) {
-        ByteBuffer all = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
+    /** Returns the remaining bytes as a buffer of this type, with its own position. */
+    Buffer view(ByteBuffer encoded) {
+        ByteBuffer all = encoded.slice().order(ByteOrder.LITTLE_ENDIAN);
         return switch (this) {
             case BYTE -> all;
             case SHORT -> all.asShortBuffer();
@@ -99,7 +93,7 @@ enum ElementType {
         };
     }
 
-    private void copy(Buffer from, Buffer to) {
+    void copy(Buffer from, Buffer to) {
         switch (this) {
             case BYTE -> ((ByteBuffer) to).put((ByteBuffer) from);
             case SHORT -> ((ShortBuffer) to).put((ShortBuffer) from);
@@ -111,20 +105,37 @@ enum ElementType {
     }
 
     /**
-     * Applies the reduction element by element to {@code operand} and to the part of {@code target} that starts at the
-     * byte offset {@code offset}. The results overwrite that part of {@code target}.
+     * Applies the reduction element by element to the encoded operand and to the part of an array that starts at index
+     * {@code first}. The results overwrite that part of the array.
      */
-    void combine(Reduction reduction, ByteBuffer operand, byte[] target, int offset) {
-        ByteBuffer a = operand.slice().order(ByteOrder.LITTLE_ENDIAN);
-        ByteBuffer b = ByteBuffer.wrap(target, offset, a.remaining()).slice().order(ByteOrder.LITTLE_ENDIAN);
-        for (int i = 0; i < a.limit(); i += bytes) {
-            switch (this) {
-                case BYTE -> b.put(i, (byte) integers(reduction, a.get(i), b.get(i)));
-                case SHORT -> b.putShort(i, (short) integers(reduction, a.getShort(i), b.getShort(i)));
-                case INT -> b.putInt(i, (int) integers(reduction, a.getInt(i), b.getInt(i)));
-                case LONG -> b.putLong(i, integers(reduction, a.getLong(i), b.getLong(i)));
-                case FLOAT -> b.putFloat(i, (float) reals(reduction, a.getFloat(i), b.getFloat(i)));
-                case DOUBLE -> b.putDouble(i, reals(reduction, a.getDouble(i), b.getDouble(i)));
+    void combine(Reduction reduction, ByteBuffer operand, Object array, int first) {
+        ByteBuffer in = operand.slice().order(ByteOrder.LITTLE_ENDIAN);
+        int count = in.remaining() / bytes;
+        // Each type has its own loop, which the compiler can specialize for the reduction.
+        if (array instanceof double[] to) {
+            for (int i = 0; i < count; i++) {
+                to[first + i] = reals(reduction, in.getDouble(i * Double.BYTES), to[first + i]);
+            }
+        } else if (array instanceof float[] to) {
+            for (int i = 0; i < count; i++) {
+                to[first + i] = (float) reals(reduction, in.getFloat(i * Float.BYTES), to[first + i]);
+            }
+        } else if (array instanceof long[] to) {
+            for (int i = 0; i < count; i++) {
+                to[first + i] = integers(reduction, in.getLong(i * Long.BYTES), to[first + i]);
+            }
+        } else if (array instanceof int[] to) {
+            for (int i = 0; i < count; i++) {
+                to[first + i] = (int) integers(reduction, in.getInt(i * Integer.BYTES), to[first + i]);
+            }
+        } else if (array instanceof short[] to) {
+            for (int i = 0; i < count; i++) {
+                to[first + i] = (short) integers(reduction, in.getShort(i * Short.BYTES), to[first + i]);
+            }
+        } else {
+            byte[] to = (byte[]) array;
+            for (int i = 0; i < count; i++) {
+                to[first + i] = (byte) integers(reduction, in.get(i), to[first + i]);
             }
         }
     }

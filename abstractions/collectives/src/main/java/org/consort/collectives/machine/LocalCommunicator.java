@@ -53,25 +53,22 @@ final class LocalCommunicator implements Communicator {
     final class Call<R> {
         final Operation operation;
 
-        /** This member's copy of the caller's data. A reduction modifies it in place. */
-        final byte[] data;
+        /** This member's copy of the caller's data. A reduction modifies it in place, and it may become the result. */
+        final Elements data;
 
-        private final Function<List<byte[]>, R> decoder;
+        private final Function<List<Elements>, R> decoder;
         private final CompletableFuture<R> future = node.future();
         private @Nullable R result;
         private volatile boolean isAnswered;
 
-        private Call(Operation operation, byte[] data, Function<List<byte[]>, R> decoder) {
+        private Call(Operation operation, Elements data, Function<List<Elements>, R> decoder) {
             this.operation = operation;
             this.data = data;
             this.decoder = decoder;
         }
 
-        /**
-         * Decodes the result before the group decides the outcome, so that running out of memory here fails the
-         * operation at all members.
-         */
-        void prepare(List<byte[]> arrays) {
+        /** Keeps the result until the group has decided the outcome. */
+        void prepare(List<Elements> arrays) {
             result = decoder.apply(arrays);
         }
 
@@ -95,7 +92,7 @@ final class LocalCommunicator implements Communicator {
         private void answer() {
             isAnswered = true;
             outstanding.decrementAndGet();
-            outstandingBytes.addAndGet(-data.length);
+            outstandingBytes.addAndGet(-data.length());
         }
     }
 
@@ -175,23 +172,23 @@ final class LocalCommunicator implements Communicator {
     private <A> CompletableFuture<A> single(Kind kind, A data, Reduction reduction, int root) {
         Operation operation = new Operation(
                 kind, ElementType.of(requireNonNull(data, "data")), requireNonNull(reduction, "reduction"), root);
-        Function<byte[], A> decoder = decoder(operation.type(), data);
+        Function<Elements, A> decoder = decoder(data);
         return call(operation, data, arrays -> decoder.apply(arrays.get(0)));
     }
 
     private <A> CompletableFuture<List<A>> list(Kind kind, A data, int root) {
         Operation operation = new Operation(kind, ElementType.of(requireNonNull(data, "data")), Reduction.SUM, root);
-        Function<byte[], A> decoder = decoder(operation.type(), data);
+        Function<Elements, A> decoder = decoder(data);
         return call(operation, data, arrays -> arrays.stream().map(decoder).toList());
     }
 
     @SuppressWarnings("unchecked") // The result has the type of the data.
-    private static <A> Function<byte[], A> decoder(ElementType type, A data) {
-        boolean asBuffer = data instanceof Buffer;
-        return bytes -> (A) type.decode(bytes, asBuffer);
+    private static <A> Function<Elements, A> decoder(A data) {
+        boolean isBuffer = data instanceof Buffer;
+        return elements -> (A) elements.as(isBuffer);
     }
 
-    private <R> CompletableFuture<R> call(Operation operation, Object data, Function<List<byte[]>, R> decoder) {
+    private <R> CompletableFuture<R> call(Operation operation, Object data, Function<List<Elements>, R> decoder) {
         if (operation.hasRoot() && !members().containsKey(operation.root())) {
             throw new IllegalArgumentException("invalid root " + operation.root() + ": the ranks with a member are "
                     + members().keySet());
@@ -204,12 +201,10 @@ final class LocalCommunicator implements Communicator {
         refusal.ifPresent(this::revoke);
         Call<R> call = new Call<>(
                 operation,
-                isIgnored || refusal.isPresent()
-                        ? new byte[0]
-                        : operation.type().encode(data),
+                isIgnored || refusal.isPresent() ? operation.noElements() : Elements.copyOf(operation.type(), data),
                 decoder);
         outstanding.incrementAndGet();
-        outstandingBytes.addAndGet(call.data.length);
+        outstandingBytes.addAndGet(call.data.length());
         node.execute(() -> participant.call(this, call));
         call.future.whenComplete((result, thrown) -> {
             if (!call.isAnswered) {

@@ -1,7 +1,6 @@
 package org.consort.collectives.machine;
 
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import org.consort.collectives.Collectives;
@@ -65,29 +64,40 @@ record Operation(Kind kind, ElementType type, Reduction reduction, int root) {
      * Computes one member's result from the data of all members. The result is a list of arrays: one array per rank if
      * the operation gathers, otherwise a single array.
      *
-     * @param all each member's data, indexed by rank; an empty array for a rank without a member
+     * @param all each member's data, indexed by rank; an empty buffer for a rank without a member
      */
-    List<byte[]> result(List<byte[]> all, int rank) {
+    List<Elements> result(List<ByteBuffer> all, int rank) {
         return switch (kind) {
             case BARRIER -> List.of();
-            case BROADCAST -> List.of(all.get(root));
-            case SCATTER -> List.of(part(all.get(root), rank, all.size()));
-            case GATHER, ALL_GATHER -> kind == Kind.GATHER && rank != root ? List.of() : all;
-            case REDUCE, ALL_REDUCE -> List.of(kind == Kind.REDUCE && rank != root ? new byte[0] : reduce(all));
+            case BROADCAST -> List.of(decode(all.get(root)));
+            case SCATTER -> List.of(part(decode(all.get(root)), rank, all.size()));
+            case GATHER, ALL_GATHER ->
+                kind == Kind.GATHER && rank != root
+                        ? List.of()
+                        : all.stream().map(this::decode).toList();
+            case REDUCE, ALL_REDUCE -> List.of(kind == Kind.REDUCE && rank != root ? noElements() : reduce(all));
         };
     }
 
-    byte[] part(byte[] data, int rank, int size) {
-        return Arrays.copyOfRange(data, partOffset(data.length, rank, size), partOffset(data.length, rank + 1, size));
+    Elements noElements() {
+        return Elements.zeros(type, 0);
     }
 
-    private byte[] reduce(List<byte[]> all) {
-        byte[] result = {};
-        for (byte[] data : all) {
-            if (result.length == 0) {
-                result = data.clone();
+    Elements part(Elements data, int rank, int size) {
+        return data.copyOfRange(partOffset(data.length(), rank, size), partOffset(data.length(), rank + 1, size));
+    }
+
+    private Elements decode(ByteBuffer data) {
+        return Elements.decode(type, data);
+    }
+
+    private Elements reduce(List<ByteBuffer> all) {
+        Elements result = noElements();
+        for (ByteBuffer data : all) {
+            if (result.length() == 0) {
+                result = decode(data);
             } else {
-                type.combine(reduction, ByteBuffer.wrap(data), result, 0);
+                result.combine(reduction, 0, data);
             }
         }
         return result;

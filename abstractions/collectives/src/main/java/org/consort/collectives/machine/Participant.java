@@ -2,6 +2,7 @@ package org.consort.collectives.machine;
 
 import static java.util.Objects.requireNonNull;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -112,7 +113,10 @@ final class Participant {
     private void callNext() {
         LocalCommunicator.Call<?> next = calls.peek();
         if (next != null) {
-            submit(Command.Type.CALL, Contribution.of(next.operation, next.data)::write);
+            int limitBytes = Contribution.inlineLimitBytes(
+                    node.level(), requireNonNull(current).size());
+            Contribution call = Contribution.of(next.operation, next.data, limitBytes);
+            submit(call.commandType(), call::write);
         }
     }
 
@@ -196,8 +200,9 @@ final class Participant {
         LocalCommunicator on = requireNonNull(current);
         LocalCommunicator.Call<?> call = calls.element();
         if (all.values().stream().allMatch(Contribution::isInline)) {
-            List<byte[]> data = IntStream.range(0, on.size())
+            List<ByteBuffer> data = IntStream.range(0, on.size())
                     .mapToObj(rank -> all.containsKey(rank) ? all.get(rank).inline() : new byte[0])
+                    .map(ByteBuffer::wrap)
                     .toList();
             call.prepare(call.operation.result(data, on.rank()));
             return;
@@ -261,17 +266,23 @@ final class Participant {
     private final class Link implements RingTransfer.Output {
         private final LocalCommunicator on;
 
+        /** Holds each message in turn. The messenger has copied a message when {@code send} returns. */
+        private final ByteWriter message;
+
+        private final int headerBytes;
+
         Link(LocalCommunicator on) {
             this.on = on;
+            this.message = Names.write(new ByteWriter(), name).putLong(on.id()).putLong(on.completedOperations());
+            this.headerBytes = message.length();
         }
 
         @Override
         public void send(int rank, Consumer<ByteWriter> chunk, Consumer<Outcome<Void>> then) {
-            ByteWriter out =
-                    Names.write(new ByteWriter(), name).putLong(on.id()).putLong(on.completedOperations());
-            chunk.accept(out);
+            message.room(0).position(headerBytes);
+            chunk.accept(message);
             Recipient member = node.messenger().to(requireNonNull(on.members().get(rank)));
-            Outcome.of(member.send(out.buffer())).thenAccept(outcome -> {
+            Outcome.of(member.send(message.buffer())).thenAccept(outcome -> {
                 Runnable next = () -> revokeIfFails(() -> then.accept(outcome));
                 boolean isBusy =
                         outcome instanceof Outcome.NotExecuted<?> refusal && refusal.reason() == Outcome.Reason.BUSY;

@@ -52,6 +52,7 @@ final class Participants implements CommunicatorState.Events {
     private boolean isSubmitting;
     private long lastToken;
     private volatile boolean isStopped;
+    private volatile int level;
 
     Participants(StateMachineContext context, MemberId self) {
         this.context = context;
@@ -62,6 +63,15 @@ final class Participants implements CommunicatorState.Events {
 
     MemberId self() {
         return self;
+    }
+
+    /** Returns the group's version level for this model. It never falls. */
+    int level() {
+        return level;
+    }
+
+    void levelChanged(int raised) {
+        level = raised;
     }
 
     <T> CompletableFuture<T> future() {

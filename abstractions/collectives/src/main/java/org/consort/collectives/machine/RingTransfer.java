@@ -58,7 +58,7 @@ final class RingTransfer {
     private final int ringHops;
 
     /** The data arrays, indexed by the rank that contributed them. Only gather operations have more than one array. */
-    private final List<byte[]> arrays = new ArrayList<>();
+    private final List<Elements> arrays = new ArrayList<>();
 
     /** For {@code scatter}, the byte offset in the root's array at which this member's part begins. */
     private final int base;
@@ -94,7 +94,7 @@ final class RingTransfer {
             }
             case REDUCE, ALL_REDUCE -> {
                 arrays.add(call.data);
-                missingBytes = ringHops > 0 && (isRoot || operation.kind() == Kind.ALL_REDUCE) ? call.data.length : 0;
+                missingBytes = ringHops > 0 && (isRoot || operation.kind() == Kind.ALL_REDUCE) ? call.data.length() : 0;
             }
             case BARRIER -> throw new IllegalArgumentException("a barrier with data");
         }
@@ -104,7 +104,7 @@ final class RingTransfer {
         on.tooLarge(missingBytes + (isOwn ? 0 : bytes)).ifPresent(why -> {
             throw new IllegalStateException(why);
         });
-        arrays.add(isOwn ? call.data : new byte[bytes]);
+        arrays.add(isOwn ? call.data : Elements.zeros(operation.type(), bytes));
         missingBytes += isOwn ? 0 : bytes;
     }
 
@@ -115,7 +115,7 @@ final class RingTransfer {
     /** Starts the transfer by sending the chunks that originate at this member. */
     void begin() {
         int root = operation.root();
-        int bytes = call.data.length;
+        int bytes = call.data.length();
         switch (operation.kind()) {
             case BROADCAST -> enqueue(ranks.after(rank), 0, 0, bytes);
             case SCATTER ->
@@ -154,9 +154,9 @@ final class RingTransfer {
         ByteBuffer bytes = in.getRestView();
         int length = bytes.remaining();
         if (operation.reduces() && hop <= ringHops) {
-            operation.type().combine(operation.reduction(), bytes, arrays.get(owner), offset);
+            arrays.get(owner).combine(operation.reduction(), offset, bytes);
         } else {
-            bytes.get(arrays.get(owner), offset, length);
+            arrays.get(owner).set(offset, bytes);
         }
         if (hop < hops()) {
             unsent.add(new Chunk(ranks.after(rank), owner, offset, length, hop + 1));
@@ -184,7 +184,7 @@ final class RingTransfer {
                 switch (operation.kind()) {
                     case SCATTER -> isRoot ? List.of(operation.part(call.data, rank, ranks.size())) : arrays;
                     case GATHER -> isRoot ? arrays : List.of();
-                    case REDUCE -> isRoot ? arrays : List.of(new byte[0]);
+                    case REDUCE -> isRoot ? arrays : List.of(operation.noElements());
                     case BROADCAST, ALL_GATHER, ALL_REDUCE, BARRIER -> arrays;
                 });
         output.received();
@@ -194,14 +194,13 @@ final class RingTransfer {
         while (!isStopped && inFlight < IN_FLIGHT_LIMIT && !unsent.isEmpty()) {
             Chunk chunk = unsent.remove();
             inFlight++;
-            output.send(
-                    chunk.to(),
-                    out -> out.putInt(chunk.owner())
-                            .putInt(chunk.offset())
-                            .putInt(chunk.hop())
-                            .putRaw(ByteBuffer.wrap(arrays.get(chunk.owner()), chunk.offset(), chunk.length())),
-                    outcome -> sent(chunk, outcome));
+            output.send(chunk.to(), out -> write(chunk, out), outcome -> sent(chunk, outcome));
         }
+    }
+
+    private void write(Chunk chunk, ByteWriter out) {
+        out.putInt(chunk.owner()).putInt(chunk.offset()).putInt(chunk.hop());
+        arrays.get(chunk.owner()).appendTo(out.room(chunk.length()), chunk.offset(), chunk.length());
     }
 
     private void sent(Chunk chunk, Outcome<Void> outcome) {

@@ -33,8 +33,11 @@ class CollectivesContractTest extends AbstractionContract {
         Command command = Command.of(type, mode.name(), 1, body -> {
             switch (type) {
                 case JOIN -> body.putInt(2).putByte(mode.ordinal());
-                case CALL ->
-                    Contribution.of(GATHER, new byte[random.chance(0.8) ? 8 : 8192])
+                case CALL, MEDIUM_CALL ->
+                    Contribution.of(
+                                    GATHER,
+                                    Elements.zeros(GATHER.type(), random.chance(0.8) ? 8 : 8192),
+                                    Contribution.SMALL_BYTES)
                             .write(body);
                 case REVOKE -> body.putText("why");
                 case RECEIVED, RECOVER, LEAVE -> {}

@@ -120,7 +120,7 @@ class CommunicatorTest {
         assertEquals(
                 IntStream.range(0, size).boxed().toList(),
                 members.stream().map(Communicator::rank).toList());
-        for (int length : new int[] {0, 1, 512, 513, LARGE}) {
+        for (int length : new int[] {0, 1, 512, 513, 4096, 4097, 8192, 8193, LARGE}) {
             assertAllOperations(members, length);
         }
     }
@@ -133,19 +133,38 @@ class CommunicatorTest {
     }
 
     @Test
-    void all_reduce_computes_sum_product_min_and_max_for_every_numeric_element_type() {
+    void medium_data_takes_one_round_of_the_log_and_no_transfer() {
+        List<Communicator> members = start(3, FailureMode.ABORT);
+        results(members, on -> on.allReduce(new double[4096], Reduction.MAX));
+        assertTrue(consort.group("a").statistics().number("bytes") > 3 * 4096 * Double.BYTES);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, LARGE})
+    void result_is_not_the_array_of_any_caller(int length) {
+        List<Communicator> members = start(2, FailureMode.ABORT);
+        long[] data = data(0, length);
+        results(members, on -> on.broadcast(data, 0)).forEach(result -> result[0]++);
+        results(members, on -> on.allGather(data)).forEach(result -> result.forEach(part -> part[0]++));
+        results(members, on -> on.allReduce(data, Reduction.SUM)).forEach(result -> result[0]++);
+        assertArrayEquals(data(0, length), data);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, LARGE})
+    void all_reduce_computes_sum_product_min_and_max_for_every_numeric_element_type(int length) {
         List<Communicator> members = start(2, FailureMode.ABORT);
         Map<Reduction, Integer> expected =
                 Map.of(Reduction.SUM, 2, Reduction.PRODUCT, -15, Reduction.MIN, -3, Reduction.MAX, 5);
         for (Class<?> type : List.of(byte.class, short.class, int.class, long.class, float.class, double.class)) {
             expected.forEach((reduction, value) -> {
                 List<Object> results = results(members, on -> {
-                    Object array = Array.newInstance(type, 2);
-                    Array.setByte(array, 1, (byte) (on.rank() == 0 ? -3 : 5));
+                    Object array = Array.newInstance(type, length);
+                    Array.setByte(array, length - 1, (byte) (on.rank() == 0 ? -3 : 5));
                     return on.allReduce(array, reduction);
                 });
-                results.forEach(
-                        result -> assertEquals((double) value, Array.getDouble(result, 1), type + " " + reduction));
+                results.forEach(result ->
+                        assertEquals((double) value, Array.getDouble(result, length - 1), type + " " + reduction));
             });
         }
     }
