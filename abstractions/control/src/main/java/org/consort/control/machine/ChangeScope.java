@@ -1,6 +1,7 @@
 package org.consort.control.machine;
 
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -20,8 +21,36 @@ record ChangeScope(String type, Set<String> resources) {
         return new ChangeScope(type, Set.of());
     }
 
-    boolean conflictsWith(ChangeScope other) {
-        boolean wholeType = resources.isEmpty() || other.resources.isEmpty();
-        return wholeType && type.equals(other.type) || !Collections.disjoint(resources, other.resources);
+    /** Names a set of scopes in an index. */
+    record Key(Kind kind, String name) {}
+
+    enum Kind {
+        /** All scopes of a type. */
+        TYPE,
+        /** The scopes that cover all resources of a type. */
+        WHOLE_TYPE,
+        /** The scopes that name a resource. */
+        RESOURCE
+    }
+
+    /** Returns the sets that this scope belongs to. */
+    List<Key> keys() {
+        return resources.isEmpty() ? List.of(key(Kind.TYPE), key(Kind.WHOLE_TYPE)) : withResources(key(Kind.TYPE));
+    }
+
+    /** Returns the sets whose union consists of the scopes that overlap this one. */
+    List<Key> overlappingKeys() {
+        return resources.isEmpty() ? List.of(key(Kind.TYPE)) : withResources(key(Kind.WHOLE_TYPE));
+    }
+
+    private Key key(Kind kind) {
+        return new Key(kind, type);
+    }
+
+    private List<Key> withResources(Key first) {
+        List<Key> keys = new ArrayList<>(1 + resources.size());
+        keys.add(first);
+        resources.forEach(resource -> keys.add(new Key(Kind.RESOURCE, resource)));
+        return keys;
     }
 }

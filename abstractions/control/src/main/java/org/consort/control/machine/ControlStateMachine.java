@@ -65,8 +65,9 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     private final HandlerRegistry handlerRegistry;
     private final Checkpoints checkpoints;
     private final HashChain chain;
+    private final ExpiryTimers expiries;
     private final Map<Long, PendingChange> pending = new TreeMap<>();
-    private ConflictQueue<PendingChange> conflicts = new ConflictQueue<>(PendingChange::conflictsWith);
+    private ConflictQueue<PendingChange> conflicts = new ConflictQueue<>(PendingChange::sharesTargetWith);
     private List<Member> members = List.of();
     private int pendingBytes;
 
@@ -78,6 +79,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         this.handlerRegistry = new HandlerRegistry(context, registry);
         this.checkpoints = new Checkpoints(context, handlerRegistry, sizes);
         this.chain = new HashChain(historyRecords);
+        this.expiries = new ExpiryTimers(context);
     }
 
     /**
@@ -158,14 +160,16 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     @Override
     public void alarm(long token) {
         enter();
-        PendingChange change = pending.get(token >>> 1);
+        PendingChange change = pending.get(token);
         if (token == Checkpoints.ALARM) {
             checkpoints.alarm();
-        } else if (change != null && (token & 1) == 0) {
-            submit(new ByteWriter(16).putByte(EXPIRE).putLong(change.index()));
-            // Submit the expiry again until the change is decided, because the entry may be rejected or lost in a view
-            // change.
-            context().callAfter(RETRY_NANOS, token);
+        } else if (token == ExpiryTimers.ALARM) {
+            for (long index : expiries.alarm()) {
+                submit(new ByteWriter(16).putByte(EXPIRE).putLong(index));
+                // Submit the expiry again until the change is decided, because the entry may be rejected or lost in a
+                // view change.
+                expiries.start(index, RETRY_NANOS);
+            }
         } else if (change != null && change.awaitsJudgement()) {
             evaluateRule(change);
         }
@@ -256,8 +260,9 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     private void admit(PendingChange change) {
         pending.put(change.index(), change);
         pendingBytes += change.entry().remaining();
-        context().callAfter(TimeUnit.MILLISECONDS.toNanos(change.proposal().limitMillis()), change.index() << 1);
-        if (conflicts.add(change)) {
+        expiries.start(
+                change.index(), TimeUnit.MILLISECONDS.toNanos(change.proposal().limitMillis()));
+        if (conflicts.add(change, change.proposal().scope())) {
             start(change);
         }
     }
@@ -319,7 +324,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
 
     private void evaluateRule(PendingChange change) {
         if (change.proposal().rule() instanceof CommitRule.Named rule) {
-            List<Result> results = change.results();
+            List<Result> results = List.copyOf(change.results());
             registry.decisionFunction(rule.name())
                     .ifPresent(judgement -> context().work(() -> {
                         boolean commits = commits(rule.name(), judgement, results);
@@ -331,7 +336,7 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
         }
         // Schedule a retry, because the decision function may not be registered yet, or the verdict entry may be
         // rejected.
-        context().callAfter(RETRY_NANOS, change.index() << 1 | 1);
+        context().callAfter(RETRY_NANOS, change.index());
     }
 
     /** Calls a decision function. If it throws, the change does not commit. Runs on a worker thread. */
@@ -346,9 +351,10 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     }
 
     private void decide(PendingChange change, Decision.Status status, long index) {
-        List<Result> results = change.results();
-        Decision decision = new Decision(change.receipt(), index, status, results);
+        Decision decision = new Decision(change.receipt(), index, status, change.results());
+        List<Result> results = decision.results();
         pending.remove(change.index());
+        expiries.cancel(change.index());
         pendingBytes -= change.entry().remaining();
         String type = change.proposal().type();
         chain.append(
@@ -415,9 +421,10 @@ final class ControlStateMachine extends ModelStateMachine<SavedState> {
     }
 
     private void resume(List<PendingChange> open) {
+        pending.keySet().forEach(expiries::cancel);
         pending.clear();
         pendingBytes = 0;
-        conflicts = new ConflictQueue<>(PendingChange::conflictsWith);
+        conflicts = new ConflictQueue<>(PendingChange::sharesTargetWith);
         for (PendingChange change : open) {
             admit(change);
             if (change.awaitsJudgement() && change.takeJudgement()) {

@@ -46,7 +46,11 @@ final class DecisionArithmetic {
     }
 
     static int count(List<Result> results, Result.Kind kind) {
-        return (int) results.stream().filter(r -> r.kind() == kind).count();
+        int count = 0;
+        for (Result result : results) {
+            count += result.kind() == kind ? 1 : 0;
+        }
+        return count;
     }
 
     /**

@@ -22,7 +22,7 @@ final class HandlerExecutor {
     private final AtomicInteger unhandled = new AtomicInteger();
     private final AtomicInteger unfinished = new AtomicInteger();
     private final Map<Thread, String> runningTypes = new ConcurrentHashMap<>();
-    private final ConflictQueue<Step> order = new ConflictQueue<>((a, b) -> a.scope.conflictsWith(b.scope));
+    private final ConflictQueue<Step> order = new ConflictQueue<>((earlier, later) -> true);
 
     /**
      * Posts a step. Must be called by one thread at a time, because the order of the calls determines the order of the
@@ -85,7 +85,7 @@ final class HandlerExecutor {
         Step step = events.remove();
         if (step.finished) {
             order.remove(step).forEach(this::launch);
-        } else if (order.add(step)) {
+        } else if (order.add(step, step.scope)) {
             launch(step);
         }
     }

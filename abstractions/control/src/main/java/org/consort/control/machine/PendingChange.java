@@ -1,13 +1,13 @@
 package org.consort.control.machine;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import org.consort.MemberId;
 import org.consort.Outcome;
 import org.consort.Receipt;
@@ -29,7 +29,7 @@ final class PendingChange {
     private final ByteBuffer entry;
     private final ChangeProposal proposal;
     private final List<TargetState> targets;
-    private final Set<Integer> ordinals;
+    private final Set<Integer> ordinals = new HashSet<>();
 
     /** The caller that waits for the decision at this member. */
     private Optional<CompletableFuture<Outcome<Decision>>> caller = Optional.empty();
@@ -49,10 +49,10 @@ final class PendingChange {
         this.entry = entry;
         this.proposal = ChangeProposal.read(ByteReader.of(entry));
         this.targets = List.copyOf(targets);
-        this.ordinals = targets.stream()
-                .map(TargetState::ordinal)
-                .filter(o -> o != TargetState.ABSENT)
-                .collect(Collectors.toCollection(HashSet::new));
+        for (TargetState target : targets) {
+            ordinals.add(target.ordinal());
+        }
+        ordinals.remove(TargetState.ABSENT);
     }
 
     long index() {
@@ -84,17 +84,19 @@ final class PendingChange {
         return new ChangeExecution(proposal.type(), proposal.argument(), receipt, origin);
     }
 
-    boolean conflictsWith(PendingChange other) {
-        return proposal.scope().conflictsWith(other.proposal.scope())
-                && !Collections.disjoint(ordinals, other.ordinals);
+    boolean sharesTargetWith(PendingChange other) {
+        return !Collections.disjoint(ordinals, other.ordinals);
     }
 
     Optional<TargetState> openTargetOf(MemberId member) {
-        return targets.stream()
-                .filter(s -> s.ordinal() != TargetState.ABSENT
-                        && s.isOpen()
-                        && s.member().equals(member))
-                .findFirst();
+        for (TargetState target : targets) {
+            if (target.ordinal() != TargetState.ABSENT
+                    && target.isOpen()
+                    && target.member().equals(member)) {
+                return Optional.of(target);
+            }
+        }
+        return Optional.empty();
     }
 
     boolean isComplete() {
@@ -102,7 +104,8 @@ final class PendingChange {
     }
 
     List<Result> results() {
-        List<Result> results = targets.stream().map(TargetState::result).toList();
+        List<Result> results = new ArrayList<>(targets.size());
+        targets.forEach(target -> results.add(target.result()));
         return proposal.deterministic() ? DecisionArithmetic.markDiverged(results) : results;
     }
 

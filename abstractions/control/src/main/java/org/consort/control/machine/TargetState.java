@@ -20,6 +20,9 @@ final class TargetState {
     private Optional<ByteBuffer> answer = Optional.empty();
     private boolean lost;
 
+    /** The decoded answer. */
+    private Optional<Result> result = Optional.empty();
+
     /** Takes the ordinal of a member of the view, or {@link #ABSENT} for a name that no member has. */
     TargetState(int ordinal, MemberId member) {
         this.ordinal = ordinal;
@@ -46,6 +49,7 @@ final class TargetState {
     void answered(ByteBuffer bytes) {
         if (isOpen()) {
             answer = Optional.of(TargetAnswer.copy(bytes));
+            result = Optional.of(TargetAnswer.read(member, bytes));
         }
     }
 
@@ -54,8 +58,8 @@ final class TargetState {
     }
 
     Result result() {
-        if (answer.isPresent()) {
-            return TargetAnswer.read(member, answer.get());
+        if (result.isPresent()) {
+            return result.get();
         }
         return lost
                 ? new Result(member, Result.Kind.LOST, Handler.EMPTY, "left the view before it answered")

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -136,6 +137,16 @@ class ControlTest {
         stuck.forEach(Runnable::run);
         log.settle();
         assertEquals(List.of("x"), recorder("b").rolledBack);
+    }
+
+    @Test
+    void decided_changes_leave_no_timer_for_each_of_them() {
+        for (int i = 0; i < 10; i++) {
+            log.get("a").advanceClocks(Duration.ofSeconds(1));
+            decide(change("x=" + i));
+        }
+
+        assertEquals(List.of(ExpiryTimers.ALARM), log.get("a").takeAlarms());
     }
 
     @Test
