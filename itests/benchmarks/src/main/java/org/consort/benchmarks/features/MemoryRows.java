@@ -40,12 +40,12 @@ final class MemoryRows {
                     Side.consort(trial -> getLong(trial, true)),
                     buffer);
         }
-        int bytes = rows.sizes().largeBytes() / 16;
+        int bytes = Math.min(rows.sizes().largeBytes() / 16, Region.MAX_READ_BYTES);
         Side copy = Side.of("System.arraycopy", MemoryRows::copy);
-        rows.one("memory.get", Input.bytes(bytes), Side.consort(trial -> get(trial, false)), copy);
+        rows.one("memory.get", Input.bytes(bytes).nearLimit(), Side.consort(trial -> get(trial, false)), copy);
         rows.one(
                 "memory.get",
-                Input.touched("%d B, after a write", bytes),
+                Input.touched("%d B, after a write", bytes).nearLimit(),
                 Side.consort(trial -> get(trial, true)),
                 copy);
     }
