@@ -53,9 +53,19 @@ final class DirtyLines {
         if (width != Long.BYTES || at > LINE_BYTES - Long.BYTES) {
             return putBytewise(offset, width, bits);
         }
-        int slot = slotToWrite(offset >>> LINE_SHIFT);
-        LONG.set(bytes, slot * LINE_BYTES + at, bits);
-        return mark(slot, 0xffL << at);
+        slotToWrite(offset >>> LINE_SHIFT);
+        return putInLastLine(offset, bits);
+    }
+
+    boolean isInLastLine(long offset) {
+        return offset >>> LINE_SHIFT == lastNumber;
+    }
+
+    /** Writes 8 bytes that lie in the line that was written last. Returns by how many bytes the log entry grows. */
+    int putInLastLine(long offset, long bits) {
+        int at = (int) offset & LINE_BYTES - 1;
+        LONG.set(bytes, lastSlot * LINE_BYTES + at, bits);
+        return mark(lastSlot, 0xffL << at);
     }
 
     private int putBytewise(long offset, int width, long bits) {

@@ -36,6 +36,10 @@ public final class Region {
     private final WrittenPages written;
     private RegionView view = new UnresolvedRegion();
 
+    // Copies of the view's constants, with which plain access decides on its path before it calls the view.
+    private long id;
+    private long sizeBytes;
+
     Region(Session session, String name) {
         this.session = session;
         this.name = name;
@@ -73,10 +77,7 @@ public final class Region {
     /** Reads 8 bytes. */
     public long getLong(long offset) {
         RegionView here = view;
-        if ((offset & 7) == 0
-                && offset >= 0
-                && offset <= here.sizeBytes() - 8
-                && !written.mayContain(here.id(), offset)) {
+        if ((offset & (Long.MIN_VALUE | 7)) == 0 && offset <= sizeBytes - 8 && !written.mayContain(id, offset)) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3);
             if (here.validate(stamp)) {
@@ -129,7 +130,10 @@ public final class Region {
 
     /** Writes 8 bytes. */
     public void setLong(long offset, long value) {
-        set(offset, 8, value);
+        boolean isValid = (offset & 7) == 0 && offset <= sizeBytes - 8 && view.stamp() != RegionView.ENDED;
+        if (!isValid || !session.hasRoom(8) || !own.putInLastLine(id, offset, value)) {
+            set(offset, 8, value);
+        }
     }
 
     /** Writes 4 bytes. */
@@ -139,7 +143,7 @@ public final class Region {
 
     /** Writes 8 bytes. */
     public void setDouble(long offset, double value) {
-        set(offset, 8, Double.doubleToRawLongBits(value));
+        setLong(offset, Double.doubleToRawLongBits(value));
     }
 
     /**
@@ -312,8 +316,8 @@ public final class Region {
         int shift = (int) (offset & 7) * 8;
         if (shift + 8 * width <= Long.SIZE
                 && offset >= 0
-                && offset <= here.sizeBytes() - width
-                && !written.mayContain(here.id(), offset)) {
+                && offset <= sizeBytes - width
+                && !written.mayContain(id, offset)) {
             long stamp = here.stamp();
             long value = here.word(offset >>> 3) >>> shift;
             if (here.validate(stamp)) {
@@ -324,9 +328,9 @@ public final class Region {
     }
 
     private void set(long offset, int width, long bits) {
-        RegionView here = at(offset, width);
+        at(offset, width);
         session.checkRoom(width);
-        own.put(here.id(), offset, width, bits);
+        own.put(id, offset, width, bits);
     }
 
     private long readNumber(long offset, int width) {
@@ -338,8 +342,10 @@ public final class Region {
     private RegionView at(long offset, long length) {
         if (view.stamp() == RegionView.ENDED) {
             view = session.backend().regionView(name).orElseThrow(() -> StableReader.missing(name));
+            id = view.id();
+            sizeBytes = view.sizeBytes();
         }
-        if (offset < 0 || offset > view.sizeBytes() - length) {
+        if (offset < 0 || offset > sizeBytes - length) {
             throw outside(offset, length);
         }
         return view;

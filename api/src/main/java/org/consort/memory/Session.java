@@ -241,11 +241,14 @@ public final class Session {
         return own;
     }
 
+    boolean hasRoom(int bytes) {
+        return own.cost() + bytes + DirtyLines.RUN_BYTES * (bytes / DirtyLines.LINE_BYTES + 2L) <= MAX_WRITE_SET_BYTES;
+    }
+
     void checkRoom(int bytes) {
-        long more = bytes + DirtyLines.RUN_BYTES * (bytes / DirtyLines.LINE_BYTES + 2L);
-        if (own.cost() + more > MAX_WRITE_SET_BYTES) {
+        if (!hasRoom(bytes)) {
             own.absorb();
-            if (own.cost() + more > MAX_WRITE_SET_BYTES) {
+            if (!hasRoom(bytes)) {
                 throw full(bytes);
             }
         }

@@ -48,6 +48,14 @@ final class StoreBuffer {
         waiting.put(region, offset, width, bits);
     }
 
+    /**
+     * Writes an aligned word if it lies in the line that was written last, whose place is already recorded. Otherwise
+     * returns false.
+     */
+    boolean putInLastLine(long region, long offset, long bits) {
+        return waiting.putInLastLine(region, offset, bits);
+    }
+
     void put(long region, long offset, byte[] bytes) {
         pages.add(region, offset, bytes.length);
         waiting.put(region, offset, bytes);

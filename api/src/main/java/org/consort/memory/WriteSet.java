@@ -33,6 +33,16 @@ final class WriteSet {
         cost += toWrite(region).put(offset, width, bits);
     }
 
+    /** Writes an aligned word if it lies in the line that was written last. Otherwise returns false. */
+    boolean putInLastLine(long region, long offset, long bits) {
+        DirtyLines lines = last;
+        if (lines == null || lines.region() != region || !lines.isInLastLine(offset)) {
+            return false;
+        }
+        cost += lines.putInLastLine(offset, bits);
+        return true;
+    }
+
     void put(long region, long offset, byte[] bytes) {
         cost += toWrite(region).put(offset, bytes);
     }

@@ -96,8 +96,8 @@ final class RegionBytes implements RegionView {
 
     @Override
     public long word(long number) {
-        long[] chunk = (long[]) CHUNK.getAcquire(chunks, (int) (number >>> CHUNK_SHIFT));
-        return chunk == null ? 0 : (long) WORD.getAcquire(chunk, (int) number & CHUNK_WORDS - 1);
+        long[] chunk = chunks[(int) (number >>> CHUNK_SHIFT)];
+        return chunk == null ? 0 : chunk[(int) number & CHUNK_WORDS - 1];
     }
 
     @Override
@@ -109,7 +109,7 @@ final class RegionBytes implements RegionView {
                 into[done++] = (byte) bits(at, 1);
                 continue;
             }
-            long[] chunk = (long[]) CHUNK.getAcquire(chunks, chunkOf(at));
+            long[] chunk = chunks[chunkOf(at)];
             if (chunk == null) {
                 Arrays.fill(into, done, done + words * Long.BYTES, (byte) 0);
             } else {
@@ -120,12 +120,13 @@ final class RegionBytes implements RegionView {
             }
             done += words * Long.BYTES;
         }
-        VarHandle.acquireFence();
     }
 
     @Override
     public boolean validate(long seen) {
-        return (seen & 1) == 0 && (long) STAMP.getAcquire(this) == seen;
+        VarHandle.acquireFence();
+        // If the read began at an odd stamp, this compares with a stamp of the past. For ENDED, it compares with -2.
+        return (long) STAMP.getOpaque(this) == (seen & ~1L);
     }
 
     // The following methods run on the group's thread.

@@ -53,6 +53,18 @@ class AccessCostTest {
     }
 
     @Test
+    void plain_reads_allocate_nothing_between_two_writes_to_their_page() {
+        region.setLong(0, 1);
+        region.setLong(4096, 2);
+
+        assertEquals(0, allocatedBy(() -> {
+            for (long at = 128; at < 4096; at += 8) {
+                region.getLong(at);
+            }
+        }));
+    }
+
+    @Test
     void plain_writes_to_buffered_lines_allocate_nothing() {
         assertEquals(0, allocatedBy(this::writeCells) / CELLS);
     }

@@ -56,7 +56,7 @@ class RandomAccessTest {
     private void write(Region region, ByteBuffer model) {
         int at = offset();
         long bits = random.nextLong();
-        switch (random.nextInt(4)) {
+        switch (random.nextInt(5)) {
             case 0 -> {
                 region.setLong(at, bits);
                 model.putLong(at, bits);
@@ -68,6 +68,13 @@ class RandomAccessTest {
             case 2 -> {
                 region.setByte(at, (byte) bits);
                 model.put(at, (byte) bits);
+            }
+            case 3 -> {
+                for (int word = at & -8; word < at + 100; word += 8) {
+                    region.setLong(word, bits + word);
+                    model.putLong(word, bits + word);
+                    assertEquals(bits + word, region.getLong(word));
+                }
             }
             default -> {
                 byte[] bytes = new byte[random.nextInt(200)];
@@ -81,6 +88,7 @@ class RandomAccessTest {
     private void read(Region region, ByteBuffer model) {
         int at = offset();
         assertEquals(model.getLong(at), region.getLong(at));
+        assertEquals(model.getLong(at & -8), region.getLong(at & -8));
         assertEquals(model.getInt(at), region.getInt(at));
         assertEquals(model.getShort(at), region.getShort(at));
         byte[] into = new byte[random.nextInt(300)];
