@@ -49,6 +49,11 @@ public final class NumberMap extends AbstractMap<String, Long> {
         return new NumberMap(names, numbers);
     }
 
+    /** Returns a map that shares this map's names, with one new number for each. The array is not copied. */
+    public NumberMap withNumbers(long[] others) {
+        return new NumberMap(names, others);
+    }
+
     /**
      * Returns the union of both maps. A name that occurs in both gets the greater number. This map's arrays are copied
      * in bulk, so the other map should be the smaller one.
@@ -111,7 +116,7 @@ public final class NumberMap extends AbstractMap<String, Long> {
         int more = 0;
         int from = 0;
         for (int i = 0; i < names.length; i++) {
-            int at = other.find(names[i], from);
+            int at = names == other.names ? i : other.find(names[i], from);
             more += at < 0 || other.numbers[at] < numbers[i] ? 1 : 0;
             from = at < 0 ? ~at : at + 1;
         }

@@ -177,6 +177,11 @@ final class AgreementState {
         });
     }
 
+    /** Called after the log entry that starts a freeze, unless that entry has also ended it. */
+    void freezeBegan() {
+        hasUnsent |= exchange.beginFreeze();
+    }
+
     /**
      * Passes the outcome of a freeze to its callers. {@code index} is the index of the log entry that ended the freeze.
      */
@@ -204,7 +209,7 @@ final class AgreementState {
      *     converged then replies with that value
      */
     void receive(MemberId from, boolean asks, ByteReader in) {
-        if (exchange.receive(from, in)) {
+        if (exchange.receive(from, asks, in)) {
             publish();
             scheduleNextTurn();
         } else if (asks
@@ -289,7 +294,7 @@ final class AgreementState {
             return;
         }
         promptTurnsTaken++;
-        if (hasUnsent || exchange.move() || exchange.hasGrown()) {
+        if (hasUnsent || !exchange.awaitsOthers() && exchange.move() || exchange.hasGrown()) {
             send(true);
         }
         report(exchange.convergedValue());

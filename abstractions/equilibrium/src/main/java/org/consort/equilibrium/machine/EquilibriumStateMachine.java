@@ -184,7 +184,8 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         AgreementLog log = agreement.log();
         long view = in.getLong(0, Long.MAX_VALUE);
         ValueDigest digest = ValueDigest.read(in);
-        Optional<HeldValue> held = in.hasRemaining() ? Optional.of(HeldValue.read(log.kind(), in)) : Optional.empty();
+        Optional<HeldValue> held =
+                in.hasRemaining() ? Optional.of(agreement.exchange().readValue(in)) : Optional.empty();
         in.atEnd();
         if (held.isPresent() && !held.get().digest().equals(digest)) {
             throw new MalformedException("the value does not match its digest");
@@ -246,6 +247,9 @@ final class EquilibriumStateMachine extends ModelStateMachine<EquilibriumState> 
         }
         log.startFreeze(entry.index());
         decide(agreement);
+        if (log.freezeIndex() == entry.index()) {
+            agreement.freezeBegan();
+        }
         agreement.reevaluate();
         return NOTHING;
     }

@@ -30,9 +30,13 @@ interface GossipExchange {
     /**
      * Handles a message from another member.
      *
+     * @param asks true if the sender has not yet learned that all members hold the same value
      * @return true if the message contains new information
      */
-    boolean receive(MemberId from, ByteReader in);
+    boolean receive(MemberId from, boolean asks, ByteReader in);
+
+    /** Reads the value at the end of a report. The result depends only on the input. */
+    HeldValue readValue(ByteReader in);
 
     /**
      * Moves this member's value towards the values of the others.
@@ -40,6 +44,16 @@ interface GossipExchange {
      * @return whether there is something new to send
      */
     boolean move();
+
+    /** Called when a freeze begins. Returns true if this member must send its value, even if that is not new. */
+    default boolean beginFreeze() {
+        return false;
+    }
+
+    /** Returns true if a move should wait for messages that the other members are about to send. */
+    default boolean awaitsOthers() {
+        return false;
+    }
 
     /** Returns true if this member's value has grown since its message was last written, even without a move. */
     default boolean hasGrown() {

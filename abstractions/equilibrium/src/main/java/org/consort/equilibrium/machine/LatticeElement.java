@@ -1,11 +1,13 @@
 package org.consort.equilibrium.machine;
 
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.consort.PlainText;
@@ -15,6 +17,7 @@ import org.consort.models.Names;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 import org.consort.spi.MalformedException;
+import org.jspecify.annotations.Nullable;
 
 /** An element of the semilattice: names with their greatest numbers, and the nodes that proposed them. Immutable. */
 final class LatticeElement extends HeldValue {
@@ -39,10 +42,16 @@ final class LatticeElement extends HeldValue {
     /** Computed on first use, and 0 until then. Threads that race compute the same size. */
     private volatile int sizeBytes;
 
+    /**
+     * The encoded form, which an exchange needs several times in a row. It is held weakly, because the memory budget
+     * does not count it.
+     */
+    private volatile @Nullable WeakReference<byte[]> encoded;
+
     private LatticeElement(NumberMap greatest, SortedSet<String> nodes) {
         this.greatest = greatest;
         this.heapBytes = heapBytes(greatest.size(), greatest.characters());
-        this.nodes = Collections.unmodifiableSortedSet(nodes);
+        this.nodes = nodes;
     }
 
     /** Returns the element that represents one node's proposal. */
@@ -101,12 +110,62 @@ final class LatticeElement extends HeldValue {
         return new LatticeElement(greatest, nodes);
     }
 
+    /**
+     * Reads an element that fills the rest of the input. Members mostly exchange the names that they already have, so
+     * it decodes no name if the element differs from this one only in its numbers.
+     */
+    LatticeElement readSimilar(ByteReader in) {
+        byte[] bytes = in.getRaw(in.remaining());
+        byte[] own = encoded();
+        if (Arrays.equals(bytes, own)) {
+            return this;
+        }
+        ByteReader all = ByteReader.of(bytes);
+        LatticeElement element = withNumbersOf(bytes, own).orElseGet(() -> {
+            LatticeElement decoded = read(all);
+            all.atEnd();
+            return decoded;
+        });
+        element.encoded = new WeakReference<>(bytes);
+        return element;
+    }
+
+    /** Returns the element that the bytes encode, or empty if it has other names or nodes than this one. */
+    private Optional<LatticeElement> withNumbersOf(byte[] bytes, byte[] own) {
+        ByteReader in = ByteReader.of(bytes);
+        long[] numbers = new long[greatest.size()];
+        if (bytes.length != own.length || in.getInt() != numbers.length) {
+            return Optional.empty();
+        }
+        ByteReader known = ByteReader.of(own);
+        for (int i = 0; i < numbers.length; i++) {
+            int length = Integer.BYTES + known.buffer().getInt(in.position());
+            int from = in.skip(length);
+            if (!Arrays.equals(bytes, from, from + length, own, from, from + length)) {
+                return Optional.empty();
+            }
+            numbers[i] = in.getLong();
+        }
+        return Arrays.equals(bytes, in.position(), bytes.length, own, in.position(), own.length)
+                ? Optional.of(new LatticeElement(greatest.withNumbers(numbers), nodes))
+                : Optional.empty();
+    }
+
     @Override
     void write(ByteWriter out) {
-        out.putInt(greatest.size());
-        greatest.forEach((name, number) -> out.putText(name).putLong(number));
-        out.putInt(nodes.size());
-        nodes.forEach(node -> Names.write(out, node));
+        out.putRaw(encoded());
+    }
+
+    private byte[] encoded() {
+        WeakReference<byte[]> kept = encoded;
+        byte[] bytes = kept == null ? null : kept.get();
+        if (bytes == null) {
+            ByteWriter out = new ByteWriter().putInt(greatest.size());
+            greatest.forEach((name, number) -> out.putText(name).putLong(number));
+            bytes = out.putList(nodes, Names::write).toBytes();
+            encoded = new WeakReference<>(bytes);
+        }
+        return bytes;
     }
 
     /** The least upper bound of the two elements. Returns one of them if it contains the other. */

@@ -62,13 +62,17 @@ final class LatticeExchange implements GossipExchange {
     }
 
     @Override
-    public boolean receive(MemberId from, ByteReader in) {
-        LatticeElement received = LatticeElement.read(in);
-        in.atEnd();
+    public boolean receive(MemberId from, boolean asks, ByteReader in) {
+        LatticeElement received = readValue(in);
         boolean grows = grow(held.join(received));
         boolean isNew = received.equals(held) && agreeing.add(from);
         learn();
         return grows || isNew;
+    }
+
+    @Override
+    public LatticeElement readValue(ByteReader in) {
+        return held.readSimilar(in);
     }
 
     private boolean grow(LatticeElement next) {

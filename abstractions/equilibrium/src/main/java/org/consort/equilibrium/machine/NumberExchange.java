@@ -4,11 +4,13 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.consort.Member;
 import org.consort.MemberId;
 import org.consort.View;
@@ -27,6 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every report has a sequence number that grows when the report changes. So members with equal tables have nothing
  * new to learn from each other.
+ *
+ * <p>Members that move at different times only halve their distance with each exchange. So a freeze opens with a
+ * synchronous round: each member sends its number, and moves once it has the numbers of all others. They then move from
+ * the same numbers, and so reach the same midpoint. If the round fails, the usual moves still converge.
  */
 final class NumberExchange implements GossipExchange {
 
@@ -35,6 +41,16 @@ final class NumberExchange implements GossipExchange {
     private final MovementRule rule;
     private final Map<MemberId, NumberReport> reports = new TreeMap<>();
     private final Set<MemberId> fresh = new TreeSet<>();
+
+    /**
+     * The reports for the opening round of a freeze: each member's first report or latest proposal since this member
+     * last moved, or the agreement was settled. Replies are not among them, because they may be late.
+     */
+    private final Map<MemberId, NumberReport> opening = new TreeMap<>();
+
+    /** True from the beginning of a freeze until this member's first move. */
+    private boolean isOpening;
+
     private List<MemberId> view = List.of();
     private @Nullable NumberTable last;
     private @Nullable NumberTable table;
@@ -62,6 +78,7 @@ final class NumberExchange implements GossipExchange {
         // have proposed.
         reports.keySet().removeIf(member -> !member.equals(self) && !view.contains(member));
         fresh.retainAll(view);
+        opening.keySet().retainAll(view);
         table = null;
     }
 
@@ -77,22 +94,64 @@ final class NumberExchange implements GossipExchange {
     }
 
     @Override
-    public boolean receive(MemberId from, ByteReader in) {
+    public boolean receive(MemberId from, boolean asks, ByteReader in) {
         NumberReport report = NumberReport.read(in);
         in.atEnd();
         long known = reports.getOrDefault(from, NumberReport.SILENT).number();
-        if (report.number() >= known) {
-            put(from, report);
-            fresh.add(from);
+        if (report.number() < known) {
+            return false;
         }
-        return report.number() > known;
+        boolean isFirst = asks && opening.putIfAbsent(from, report) == null;
+        // A faster member's first move must not replace the number that it has moved from.
+        if (asks && report.isProposal()) {
+            opening.put(from, report);
+        }
+        put(from, report);
+        fresh.add(from);
+        return report.number() > known || isOpening && isFirst;
+    }
+
+    @Override
+    public HeldValue readValue(ByteReader in) {
+        return NumberTable.read(in);
+    }
+
+    @Override
+    public boolean beginFreeze() {
+        isOpening = !(kind instanceof Average) && own().number() > 0;
+        return isOpening;
+    }
+
+    @Override
+    public boolean awaitsOthers() {
+        return isOpening && !view.stream().allMatch(member -> member.equals(self) || opening.containsKey(member));
     }
 
     @Override
     public boolean move() {
-        NumberReport own = own();
+        boolean hasOpened = isOpening && !awaitsOthers() && moveFromOpening();
+        isOpening = false;
+        opening.clear();
+        if (hasOpened) {
+            return true;
+        }
         NumberReport next = next();
         fresh.clear();
+        return moveTo(next);
+    }
+
+    private boolean moveFromOpening() {
+        fresh.removeIf(member -> Objects.equals(reports.get(member), opening.get(member)));
+        double[] held = view.stream()
+                .flatMap(member -> Stream.ofNullable(opening.get(member)))
+                .filter(NumberReport::holds)
+                .mapToDouble(NumberReport::value)
+                .toArray();
+        return moveTo(rule.approach(own(), held));
+    }
+
+    private boolean moveTo(NumberReport next) {
+        NumberReport own = own();
         boolean changes = !next.equals(own) || own.number() == 0;
         if (changes) {
             put(self, next.next());
@@ -181,6 +240,7 @@ final class NumberExchange implements GossipExchange {
     @Override
     public void settled(HeldValue held) {
         last = (NumberTable) held;
+        opening.clear();
     }
 
     @Override

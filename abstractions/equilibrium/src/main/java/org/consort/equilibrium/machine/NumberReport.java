@@ -40,6 +40,11 @@ record NumberReport(long number, boolean proposed, double input, boolean holds, 
                 .putDouble(value);
     }
 
+    /** Returns true if the member holds the number that it has proposed. */
+    boolean isProposal() {
+        return proposed && holds && value == input;
+    }
+
     NumberReport propose(double x) {
         return new NumberReport(number, true, x + 0.0, holds, value);
     }

@@ -146,6 +146,29 @@ class FreezeTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void freeze_of_a_midpoint_takes_few_messages_however_far_the_proposals_are_apart(int proposers) {
+        Midpoint kind = new Midpoint(0.001);
+        cluster.conditions = new Cluster.NetworkConditions(0, 1);
+        cluster.logDelay = Cluster.GAP / 100;
+        open(kind).propose(0.0);
+        cluster.settled(at(0, kind).freeze());
+        int freezes = 50;
+        long before = cluster.said;
+
+        for (int step = 1; step <= freezes; step++) {
+            for (int node = 0; node < proposers; node++) {
+                at(node, kind).propose(1e6 * (3 * step + node));
+            }
+            CompletableFuture<Double> freeze = at(0, kind).freeze();
+            cluster.pass(Cluster.GAP / 2);
+            assertTrue(freeze.isDone(), "step " + step);
+        }
+
+        assertTrue(cluster.said - before < 3L * 3 * freezes, cluster.said - before + " messages");
+    }
+
     @Test
     void freeze_whose_values_keep_moving_slows_down_and_gets_its_full_time() {
         CustomKind kind = new CustomKind("creep", 0.1);
