@@ -39,8 +39,8 @@ final class ControlWorkload extends WrappedFactory {
      */
     private static final int MOST = 35;
 
-    /** The workload's timer token. It cannot collide, because the control model uses no negative tokens. */
-    private static final long TOKEN = -1;
+    /** The workload's timer token. It cannot collide, because the control model's tokens are -1 or more. */
+    private static final long TOKEN = -2;
 
     final List<Application> applications = new ArrayList<>();
     private final Flaw flaw;

@@ -106,6 +106,10 @@ public final class GroupRecovery implements MembershipListener {
 
     private Destination destination = new Destination("", Long.MIN_VALUE);
     private Optional<MemberId> snapshotSource = Optional.empty();
+
+    /** The index up to which this node has replayed its own log. */
+    private long readIndex;
+
     private String refusal = "";
     private Optional<String> newerStateAt = Optional.empty();
 
@@ -252,6 +256,7 @@ public final class GroupRecovery implements MembershipListener {
         if (context.hasEnded()) {
             return;
         }
+        readIndex = state.lastIndex();
         if (!state.isComplete()) {
             context.notes().distrust(true);
         }
@@ -561,7 +566,7 @@ public final class GroupRecovery implements MembershipListener {
         overwriteWarning.replayed(view);
         if (!view.contains(context.self())) {
             state.replay(view);
-        } else if (trustedSource().isPresent()) {
+        } else if (trustedSources().findAny().isPresent()) {
             context.finish(End.MUST_REJOIN, "this node needs the group's state in place of its own");
         } else if (!renews()) {
             membership.enter(view);
@@ -597,19 +602,30 @@ public final class GroupRecovery implements MembershipListener {
      * be incomplete, or may contain the fault for which a model has ejected this node.
      */
     private Optional<MemberId> trustedSource() {
-        return findSource(other ->
-                context.notes().isDistrusted() && hasLog() && other.copy().isMember() && state.hasProtocol());
+        // The announcements of a busy group are always behind the entries that this node has received since its start.
+        return trustedSources()
+                .max(Comparator.comparingLong(other -> other.copy().index()))
+                .filter(other -> other.copy().index() >= readIndex)
+                .map(other -> other.sender().id());
+    }
+
+    private Stream<LogAnnouncement> trustedSources() {
+        return context.notes().isDistrusted() && hasLog() && state.hasProtocol()
+                ? sources().filter(other -> other.copy().isMember())
+                : Stream.empty();
     }
 
     private Optional<MemberId> findSource(Predicate<LogAnnouncement> suits) {
-        return replicas.accepted()
-                .filter(other -> other.activity() == Activity.READY
-                        && other.copy().index() >= state.lastIndex()
-                        && suits.test(other))
-                .map(LogAnnouncement::sender)
-                .filter(other -> !hasLog() || !state.addressOf(other).isEmpty())
-                .map(Member::id)
+        return sources()
+                .filter(other -> other.copy().index() >= state.lastIndex() && suits.test(other))
+                .map(other -> other.sender().id())
                 .findFirst();
+    }
+
+    private Stream<LogAnnouncement> sources() {
+        return replicas.accepted()
+                .filter(other -> other.activity() == Activity.READY)
+                .filter(other -> !hasLog() || !state.addressOf(other.sender()).isEmpty());
     }
 
     /**
