@@ -187,6 +187,10 @@ public final class StateReceiver implements ChunkReceiver.Owner {
 
     @Override
     public void credit(Credit credit) {
+        if (context.hasEnded()) {
+            // An entry in the chunk that is being credited has ended this member.
+            return;
+        }
         ByteWriter body = new ByteWriter()
                 .putLong(transfer)
                 .putLong(credit.received())
