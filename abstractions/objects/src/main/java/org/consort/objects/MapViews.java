@@ -277,7 +277,12 @@ final class MapViews<K, V> {
     }
 
     private Optional<Row> findRow(Object key) {
-        Key row = encoding.key(key);
+        Key row;
+        try {
+            row = encoding.key(key);
+        } catch (ClassCastException | IllegalArgumentException cannotBeAKey) {
+            return Optional.empty();
+        }
         return encoding.checkedIfAbsent(row, table.get(row, Deadline.forRequest()));
     }
 

@@ -128,6 +128,7 @@ class BulkWritesTest {
                 any -> any.keySet().removeAll(half.keySet()),
                 any -> any.keySet().removeAll(more.keySet()),
                 any -> any.keySet().removeAll(List.of("10001", "absent", "10001", "10002")),
+                any -> any.keySet().removeAll(List.<Object>of("10001", 1, "x".repeat(9_000), "10002")),
                 any -> any.keySet().retainAll(half.keySet()),
                 any -> any.entrySet().removeAll(half.entrySet()),
                 any -> any.entrySet().removeAll(more.entrySet()),
