@@ -128,7 +128,6 @@ class BulkWritesTest {
                 any -> any.keySet().removeAll(half.keySet()),
                 any -> any.keySet().removeAll(more.keySet()),
                 any -> any.keySet().removeAll(List.of("10001", "absent", "10001", "10002")),
-                any -> any.keySet().removeAll(List.<Object>of("10001", 1, "x".repeat(9_000), "10002")),
                 any -> any.keySet().retainAll(half.keySet()),
                 any -> any.entrySet().removeAll(half.entrySet()),
                 any -> any.entrySet().removeAll(more.entrySet()),
@@ -165,6 +164,15 @@ class BulkWritesTest {
         assertEquals(4, map.get("10004"));
         database.unlock(turn).join();
         assertEquals(0, clear.join());
+    }
+
+    @Test
+    void remove_all_skips_elements_that_cannot_be_keys() {
+        map.putAll(entries(10));
+
+        map.keySet().removeAll(List.<Object>of("10001", 1, "x".repeat(9_000), "10002"));
+
+        assertEquals(8, map.size());
     }
 
     @Test
