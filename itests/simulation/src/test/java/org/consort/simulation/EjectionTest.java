@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -25,6 +26,8 @@ import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Members whose state differs from the group's are ejected, and rejoin with the group's state, while the others
@@ -198,6 +201,34 @@ class EjectionTest {
             assertInstanceOf(Outcome.NotExecuted.class, late.join());
             assertTrue(cluster.history("b").tallies.values().stream().noneMatch(t -> t.containsValue("a")));
             cluster.awaitTogether("b", "c");
+        }
+
+        @ParameterizedTest
+        @ValueSource(booleans = {false, true})
+        void wrong_state_does_not_survive_a_restart_of_the_ejected_process(boolean isFoundDuringSnapshot) {
+            assumeTrue(protocol.equals("quorum"), "only the quorum protocol is durable");
+            cluster.keepsFiles = true;
+            cluster.settings =
+                    cluster.settings.with("quorum.storage", "durable").with("storage.log.bytes", "4096");
+            cluster.startAll("a", "b", "c");
+            cluster.run(3_000);
+
+            // The oldest member applies entries for a while before it leaves.
+            cluster.history("a").entries.add("wrong");
+            if (isFoundDuringSnapshot) {
+                cluster.history("a").whileSaving = () -> ejectSelf("a");
+            } else {
+                ejectSelf("a");
+            }
+            for (int i = 0; i < 10; i++) {
+                add("b", "x".repeat(1_000));
+            }
+            cluster.run(200);
+            cluster.kill("a");
+            cluster.start("a");
+            cluster.awaitTogether("a", "b", "c");
+
+            assertEquals(cluster.history("b").entries, cluster.history("a").entries);
         }
 
         private boolean ejectSelf(String name) {

@@ -106,6 +106,10 @@ final class HistoryModel implements StateMachine {
     }
 
     final List<String> entries = new ArrayList<>();
+
+    /** Runs on the thread that writes a snapshot. */
+    Runnable whileSaving = () -> {};
+
     final Map<Long, Map<Integer, String>> tallies = new java.util.TreeMap<>();
     final List<Long> alarms = new ArrayList<>();
     final List<View> views = new ArrayList<>();
@@ -236,6 +240,7 @@ final class HistoryModel implements StateMachine {
             if (isUnreadable) {
                 throw new IllegalStateException("the history can't be read");
             }
+            whileSaving.run();
             prefix.writeTo(out);
             node.written++;
             DataOutputStream data = new DataOutputStream(out);

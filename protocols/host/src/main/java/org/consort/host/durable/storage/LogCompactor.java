@@ -1,6 +1,7 @@
 package org.consort.host.durable.storage;
 
 import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.consort.host.base.runtime.Disk;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.log.GroupSnapshot;
@@ -34,6 +35,7 @@ final class LogCompactor {
     private final EpochLog epochLog;
     private final boolean continues;
     private final Disk disk;
+    private final AtomicBoolean hasSeenDistrust;
     private Step step = Step.IDLE;
     private @Nullable GroupSnapshot snapshot;
     private long token;
@@ -56,6 +58,7 @@ final class LogCompactor {
         this.disk = disk;
         this.epochLog = epochLog;
         this.continues = continues;
+        this.hasSeenDistrust = new AtomicBoolean(context.distrusted().get());
         reserveSpace(0);
     }
 
@@ -107,7 +110,15 @@ final class LogCompactor {
     private boolean isDue(GroupSnapshot.Source state) {
         boolean isLong = epochLog.bytes() > limitBytes();
         boolean further = state.lastIndex() > takenIndex;
-        return mustRetry || isRequested || !epochLog.hasBegun() || isLong && further;
+        return isRequested || !epochLog.hasBegun() || (mustRetry || isLong && further) && !awaitsTrustedState();
+    }
+
+    /**
+     * Returns true if this node's state is about to be replaced, because a model has found it wrong. A restarted
+     * process would trust a snapshot of that state, whereas a replay of the log repairs or finds the fault again.
+     */
+    private boolean awaitsTrustedState() {
+        return context.notes().isDistrusted() && (context.isEjected() || context.isJoining());
     }
 
     /**
@@ -169,13 +180,23 @@ final class LogCompactor {
         SnapshotFile file = new SnapshotFile(disk, epochLog.number(), epochLog.generation());
         context.executors().transfer().execute(() -> {
             try {
-                publish(file, file.write(taken::writeTo));
+                publish(file, file.write(out -> {
+                    taken.writeTo(out);
+                    refuseIfNewlyDistrusted();
+                }));
             } catch (IOException | RuntimeException | Error e) {
                 // Releases the snapshot, in case the failure occurred before writing began.
                 taken.discard();
                 context.execute(() -> failed(e));
             }
         });
+    }
+
+    /** A model's worker may find a fault that the snapshot includes, before the group's thread learns of it. */
+    private void refuseIfNewlyDistrusted() throws IOException {
+        if (context.distrusted().get() && !hasSeenDistrust.getAndSet(true)) {
+            throw new IOException("a model has found this node's state wrong");
+        }
     }
 
     /**
