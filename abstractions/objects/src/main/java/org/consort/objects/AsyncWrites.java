@@ -83,6 +83,7 @@ final class AsyncWrites {
             Function<Optional<Row>, T> result,
             Deadline deadline,
             CompletableFuture<T> future,
+            ListenerPool completer,
             CompletableFuture<Void> settled) {
 
         int bytes() {
@@ -138,6 +139,7 @@ final class AsyncWrites {
                 result,
                 Deadline.forRequest(),
                 new CallbackFuture<>(),
+                ListenerPool.completions(),
                 new CompletableFuture<>()));
         return attempt.get()
                 .orElseGet(() ->
@@ -343,21 +345,23 @@ final class AsyncWrites {
      * that may wait for a later write.
      */
     private void complete(Deque<Pending<?>> sent, List<Outcome<Optional<Row>>> outcomes) {
-        List<Runnable> completions = new ArrayList<>(outcomes.size());
+        Map<ListenerPool, List<Runnable>> completions = new HashMap<>();
         int bytes = 0;
         for (Outcome<Optional<Row>> outcome : outcomes) {
             Pending<?> pending = sent.removeFirst();
             bytes += pending.bytes();
-            completions.add(() -> pending.complete(outcome));
+            completions
+                    .computeIfAbsent(pending.completer(), pool -> new ArrayList<>())
+                    .add(() -> pending.complete(outcome));
             pending.settled().complete(null);
         }
         room.release(bytes);
-        ListenerPool.COMPLETIONS.executeAll(completions);
+        completions.forEach(ListenerPool::executeAll);
     }
 
     private void fail(Pending<?> pending, Throwable failure) {
         room.release(pending.bytes());
         pending.settled().complete(null);
-        ListenerPool.COMPLETIONS.execute(() -> pending.fail(failure));
+        pending.completer().execute(() -> pending.fail(failure));
     }
 }

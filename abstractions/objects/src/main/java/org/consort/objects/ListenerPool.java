@@ -39,8 +39,12 @@ final class ListenerPool {
     /** Wakes the threads that wait for a read, which must not depend on the application's callbacks. */
     static final ListenerPool READERS = new ListenerPool("consort-objects-reader", THREADS);
     /** Completes the futures of asynchronous writes, and so runs their stages. */
-    static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
+    private static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
 
+    /** Takes the place of {@link #COMPLETIONS} for the writes of a stage, which may wait for them. */
+    private static final ListenerPool INNER_COMPLETIONS = new ListenerPool("consort-objects-inner-completion", THREADS);
+
+    private static final ThreadLocal<ListenerPool> CURRENT = new ThreadLocal<>();
     private static final Logger LOG = PlainTextLogger.of(ListenerPool.class);
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int STARTING = 2 * MAX_THREADS;
@@ -72,6 +76,11 @@ final class ListenerPool {
         this.usualThreads = usualThreads;
         this.threads = threads;
         this.timer = timer;
+    }
+
+    /** Returns the pool that completes the future of a write of the calling thread. It is never that thread's pool. */
+    static ListenerPool completions() {
+        return COMPLETIONS.equals(CURRENT.get()) ? INNER_COMPLETIONS : COMPLETIONS;
     }
 
     /** Runs application code on the calling thread, and logs any exception that it throws. */
@@ -174,6 +183,7 @@ final class ListenerPool {
 
     private void work() {
         workers.addAndGet(-STARTING);
+        CURRENT.set(this);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             try {
                 serveQueue();

@@ -302,6 +302,21 @@ class AsyncWritesTest {
     }
 
     @Test
+    void more_stages_than_threads_can_each_wait_for_a_write_of_their_own() {
+        int count = ListenerPool.MAX_THREADS + 500;
+        var gate = holdBackWrites();
+        var stages = IntStream.range(0, count)
+                .mapToObj(i -> map.putAsync("outer" + i, i)
+                        .thenRun(() -> map.putAsync("inner" + i, i).join()))
+                .toList();
+
+        gate.complete(null);
+        stages.forEach(CompletableFuture::join);
+
+        assertEquals(2 * count, map.size());
+    }
+
+    @Test
     void full_write_queue_blocks_a_normal_thread_and_rejects_a_group_callback_as_busy() {
         var large = DistributedMap.of(group, "m", String.class, byte[].class);
         byte[] value = new byte[AsyncWrites.LIMIT_BYTES / 16];
