@@ -36,6 +36,10 @@ final class RecordShape implements UnknownParts.Compound {
     private final Shapes lookup;
     private final Map<String, Integer> positions = new HashMap<>();
     private final int[] outlines;
+
+    /** The encoded name of each part, with which a reader recognizes the part without decoding its name. */
+    private final byte[][] names;
+
     private volatile @Nullable List<Shape> shapes;
 
     RecordShape(Type generic, Shapes lookup) {
@@ -50,6 +54,9 @@ final class RecordShape implements UnknownParts.Compound {
         this.outlines = struct.parts().stream()
                 .mapToInt(part -> lookup.outline(part.type()))
                 .toArray();
+        this.names = struct.parts().stream()
+                .map(part -> new ByteWriter().putText(part.name()).toBytes())
+                .toArray(byte[][]::new);
         struct.parts().forEach(part -> positions.put(part.name(), positions.size()));
     }
 
@@ -110,7 +117,7 @@ final class RecordShape implements UnknownParts.Compound {
             Struct.Part part = struct.parts().get(i);
             Components within = out.selected().within(part.name());
             if (within != null) {
-                out.fields().putText(part.name()).putInt(outlines[i]);
+                out.fields().putRaw(names[i]).putInt(outlines[i]);
                 out.bytes(out.encode(shapes().get(i), struct.get(value, part), within));
             }
         }
@@ -138,13 +145,14 @@ final class RecordShape implements UnknownParts.Compound {
     private void readByName(ValueReader in, @Nullable Object[] values) {
         BitSet found = new BitSet();
         int count = in.count(2 * Integer.BYTES);
-        for (int left = count; left > 0; left--) {
-            String name = in.fields.getText();
+        for (int at = 0; at < count; at++) {
+            boolean isExpected = at < order.length && skipIfNext(in.fields, names[order[at]]);
+            String name = isExpected ? struct.parts().get(order[at]).name() : in.fields.getText();
             int outline = in.fields.getInt();
             int length = in.count(1);
-            Integer i = positions.get(name);
+            int i = isExpected ? order[at] : positions.getOrDefault(name, -1);
             Components within = in.selected().within(name);
-            if (i == null || within == null) {
+            if (i < 0 || within == null) {
                 skip(in, name, outline, length);
             } else if (outline != outlines[i]) {
                 throw new IllegalArgumentException("the component '" + name + "' of " + generic.getTypeName()
@@ -163,6 +171,19 @@ final class RecordShape implements UnknownParts.Compound {
             values[i] = Defaults.of(
                     lookup.encodedAs(TypeArguments.raw(struct.parts().get(i).type())));
         }
+    }
+
+    private static boolean skipIfNext(ByteReader in, byte[] expected) {
+        if (in.remaining() < expected.length) {
+            return false;
+        }
+        for (int i = 0; i < expected.length; i++) {
+            if (in.buffer().get(in.position() + i) != expected[i]) {
+                return false;
+            }
+        }
+        in.skip(expected.length);
+        return true;
     }
 
     private void skip(ValueReader in, String name, int outline, int length) {
