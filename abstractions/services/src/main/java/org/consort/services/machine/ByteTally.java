@@ -28,9 +28,18 @@ record ByteTally(long sizeBytes, long sumOfSquares) {
 
         @Override
         public void write(int value) {
-            long unsigned = value & 0xff;
             sizeBytes++;
-            sumOfSquares += unsigned * unsigned;
+            sumOfSquares += (long) (value & 0xff) * (value & 0xff);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            long sum = 0;
+            for (int i = offset; i < offset + length; i++) {
+                sum += (bytes[i] & 0xff) * (bytes[i] & 0xff);
+            }
+            sizeBytes += length;
+            sumOfSquares += sum;
         }
 
         ByteTally tally() {
