@@ -208,8 +208,10 @@ class EjectionTest {
         void wrong_state_does_not_survive_a_restart_of_the_ejected_process(boolean isFoundDuringSnapshot) {
             assumeTrue(protocol.equals("quorum"), "only the quorum protocol is durable");
             cluster.keepsFiles = true;
-            cluster.settings =
-                    cluster.settings.with("quorum.storage", "durable").with("storage.log.bytes", "4096");
+            cluster.settings = cluster.settings
+                    .with("quorum.storage", "durable")
+                    .with("storage.log.bytes", "4096")
+                    .with("suspicion.timeout.ms", "10000");
             cluster.startAll("a", "b", "c");
             cluster.run(3_000);
 
@@ -223,7 +225,7 @@ class EjectionTest {
             for (int i = 0; i < 10; i++) {
                 add("b", "x".repeat(1_000));
             }
-            cluster.run(200);
+            cluster.run(4_000);
             cluster.kill("a");
             cluster.start("a");
             cluster.awaitTogether("a", "b", "c");
