@@ -9,6 +9,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.consort.benchmarks.EtcdAdapter;
@@ -28,11 +29,15 @@ final class Store {
 
     private static final int TRANSACTION_BYTES = 1_000_000;
 
+    /** How much longer than usual the first row warms new containers up. */
+    private static final int FIRST_WARM_UPS = 10;
+
     private final Testbed testbed;
     private final ProcessCluster processes;
     private final StoreCluster cluster;
     private final Members<Integer> nodes;
     private final Members<ManagedChannel> channels;
+    private boolean isCold = true;
 
     /** Prepares an operation on either kind of store. */
     @FunctionalInterface
@@ -75,7 +80,7 @@ final class Store {
     }
 
     static Side consort(Use use) {
-        return new Side("Consort", trial -> ofConsort(trial).meter(use, trial));
+        return new Side("Consort", trial -> ofConsort(trial).containerMeter(use, trial));
     }
 
     static Side etcd(String name, Use use) {
@@ -85,6 +90,26 @@ final class Store {
     /** The processor time is that of the servers. */
     private Meter meter(Use use, Trial trial) throws Exception {
         return new Callers(use.prepare(this, trial), trial, () -> ProcessorTime.of(processes.processes()));
+    }
+
+    /**
+     * Like {@link #meter}, but warms up for the whole time. A container compiles late, so its compiler seems quiet
+     * while it is still interpreting.
+     */
+    private Meter containerMeter(Use use, Trial trial) throws Exception {
+        Meter callers = meter(use, trial);
+        return new Meter() {
+            @Override
+            public Sample measure(Duration time) throws Exception {
+                return callers.measure(time);
+            }
+
+            @Override
+            public void warmUp(Timing timing) throws Exception {
+                callers.measure(timing.warmUp().multipliedBy(isCold ? FIRST_WARM_UPS : 1));
+                isCold = false;
+            }
+        };
     }
 
     /** The port at which a caller's node serves etcd's API. */
