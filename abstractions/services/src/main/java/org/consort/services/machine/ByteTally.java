@@ -36,7 +36,8 @@ record ByteTally(long sizeBytes, long sumOfSquares) {
         public void write(byte[] bytes, int offset, int length) {
             long sum = 0;
             for (int i = offset; i < offset + length; i++) {
-                sum += (bytes[i] & 0xff) * (bytes[i] & 0xff);
+                int square = (bytes[i] & 0xff) * (bytes[i] & 0xff);
+                sum += square;
             }
             sizeBytes += length;
             sumOfSquares += sum;

@@ -28,6 +28,9 @@ final class ServiceObject {
     /** An object whose initial state is larger is not checked, because that state would stay in memory. */
     private static final int INITIAL_STATE_BYTES = 1 << 20;
 
+    /** Equal states may differ in size by this fraction, for example if a hash table is compressed in another order. */
+    private static final int SLACK_DIVISOR = 4;
+
     private static final String INITIAL_STATE = "initial state";
     private static final String INITIAL_SIZES = "initial sizes";
 
@@ -170,7 +173,7 @@ final class ServiceObject {
             Replicated object = (Replicated) spec.object();
             object.load(new ByteArrayInputStream(initial));
             ByteTally after = ByteTally.of(object);
-            if (after.sizeBytes() > initial.length
+            if (after.sizeBytes() > initial.length + initial.length / SLACK_DIVISOR
                     || (!after.equals(ByteTally.of(initial))
                             && notes.get(INITIAL_SIZES) instanceof Map<?, ?> sizes
                             && grownField(sizes, CollectionField.allOf(object)).isPresent())) {

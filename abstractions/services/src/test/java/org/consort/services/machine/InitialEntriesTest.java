@@ -151,6 +151,31 @@ class InitialEntriesTest {
         }
     }
 
+    /** It saves an equal state in one more byte after a load, as compression or Java serialization may. */
+    private static final class Padded extends Careless {
+        private static final int HEADER_BYTES = 20;
+        private transient int padding;
+
+        Padded() {
+            super(new TreeSet<>(ALL));
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            out.write(HEADER_BYTES + padding);
+            out.write(new byte[HEADER_BYTES + padding]);
+            super.save(out);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            in.skipNBytes(in.read());
+            padding = 1;
+            free.clear();
+            super.load(in);
+        }
+    }
+
     /** It has constants and a cache, which it neither saves nor loads. */
     private static final class Caching extends Careless {
         final List<Integer> prices = new ArrayList<>(ALL);
@@ -185,7 +210,10 @@ class InitialEntriesTest {
     }
 
     static Stream<Arguments> correct() {
-        return inEveryWay(List.of(Named.of("compressed", Compressed::new), Named.of("caching", Caching::new)));
+        return inEveryWay(List.of(
+                Named.of("compressed", Compressed::new),
+                Named.of("padded", Padded::new),
+                Named.of("caching", Caching::new)));
     }
 
     private static Stream<Arguments> inEveryWay(List<Named<Supplier<Seats>>> kinds) {
