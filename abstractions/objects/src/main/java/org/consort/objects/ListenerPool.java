@@ -183,9 +183,9 @@ final class ListenerPool {
 
     private void work() {
         workers.addAndGet(-STARTING);
-        CURRENT.set(this);
         for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
             try {
+                CURRENT.set(this);
                 serveQueue();
             } catch (OutOfMemoryError e) {
                 // The task has left the queue, so it must run. This worker serves the others afterwards.
