@@ -10,19 +10,26 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
 import org.consort.Health;
+import org.jspecify.annotations.Nullable;
 
-/** Answers Prometheus scrapes, in the format that the scraper requests. */
+/** Answers Prometheus scrapes, in the text format that the scraper requests. */
 final class MetricsPage extends HttpServlet {
 
     private static final long serialVersionUID = 1L;
+    private static final ExpositionFormats FORMATS = ExpositionFormats.init();
 
-    private final transient ExpositionFormats formats = ExpositionFormats.init();
     private final transient MonitoredNode node;
     private final transient Watchdog watchdog;
 
     MetricsPage(MonitoredNode node, Watchdog watchdog) {
         this.node = node;
         this.watchdog = watchdog;
+    }
+
+    /** Chooses a text format. The library's own choice may be protobuf, whose writer is not installed. */
+    static ExpositionFormatWriter writerFor(@Nullable String accept) {
+        ExpositionFormatWriter openMetrics = FORMATS.getOpenMetricsTextFormatWriter();
+        return openMetrics.accepts(accept) ? openMetrics : FORMATS.getPrometheusTextFormatWriter();
     }
 
     @Override
@@ -34,7 +41,7 @@ final class MetricsPage extends HttpServlet {
                     HttpServletResponse.SC_SERVICE_UNAVAILABLE, "the groups did not report their statistics in time");
             return;
         }
-        ExpositionFormatWriter writer = formats.findWriter(request.getHeader("Accept"));
+        ExpositionFormatWriter writer = writerFor(request.getHeader("Accept"));
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         writer.write(body, all.get());
         response.setContentType(writer.getContentType());
