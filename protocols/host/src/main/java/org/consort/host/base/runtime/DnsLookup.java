@@ -13,6 +13,7 @@ import java.util.Map;
 import javax.naming.Context;
 import javax.naming.NameNotFoundException;
 import javax.naming.NamingException;
+import javax.naming.ServiceUnavailableException;
 import javax.naming.directory.Attribute;
 import javax.naming.directory.DirContext;
 import javax.naming.directory.InitialDirContext;
@@ -67,17 +68,30 @@ record DnsLookup(String servers, List<String> configuration, List<String> hosts)
                     "com.sun.jndi.dns.timeout.retries",
                     "2")));
             try {
-                for (String name : namesToTry(host)) {
-                    List<String> found = query(dns, name);
-                    if (!found.isEmpty()) {
-                        return found;
-                    }
-                }
+                return search(dns, host);
             } finally {
                 dns.close();
             }
         } catch (NamingException e) {
             throw new IOException("no answer from the name server: " + e.getExplanation(), e);
+        }
+    }
+
+    /** Like the C library, continues with the next name after SERVFAIL, and then does not call the host unknown. */
+    private List<String> search(DirContext dns, String host) throws NamingException, UnknownHostException {
+        ServiceUnavailableException failure = null;
+        for (String name : namesToTry(host)) {
+            try {
+                List<String> found = query(dns, name);
+                if (!found.isEmpty()) {
+                    return found;
+                }
+            } catch (ServiceUnavailableException e) {
+                failure = e;
+            }
+        }
+        if (failure != null) {
+            throw failure;
         }
         throw new UnknownHostException(host);
     }

@@ -3,6 +3,7 @@ package org.consort.host.base.runtime;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertThrowsExactly;
 
 import java.io.IOException;
 import java.net.DatagramPacket;
@@ -35,6 +36,18 @@ class DnsLookupTest {
     }
 
     @Test
+    void lookup_continues_after_a_search_domain_whose_servers_fail() throws Exception {
+        try (DatagramSocket server = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+            new Thread(() -> serve(server)).start();
+            DnsLookup lookup = new DnsLookup(
+                    "dns://127.0.0.1:" + server.getLocalPort(), List.of("search broken svc.local"), List.of());
+
+            assertEquals(List.of("10.0.0.1"), lookup.addressesOf("shop"));
+            assertThrowsExactly(IOException.class, () -> lookup.addressesOf("mail"));
+        }
+    }
+
+    @Test
     void name_with_at_least_ndots_dots_is_tried_before_the_search_list() {
         DnsLookup lookup = new DnsLookup("dns:", OF_A_POD, List.of());
 
@@ -60,7 +73,10 @@ class DnsLookupTest {
         assertEquals(List.of("fd00::4"), lookup.addressesOf("[fd00::4]"));
     }
 
-    /** Runs a minimal DNS server that resolves only shop.svc.local. See RFC 1035, section 4.1. */
+    /**
+     * Runs a minimal DNS server that resolves only shop.svc.local, and fails in the domain "broken". See RFC 1035,
+     * section 4.1.
+     */
     private void serve(DatagramSocket server) {
         try {
             while (true) {
@@ -70,7 +86,8 @@ class DnsLookupTest {
                         new String(query.getData(), HEADER_BYTES, query.getLength() - HEADER_BYTES, ISO_8859_1);
                 ByteBuffer answer = ByteBuffer.wrap(query.getData()).position(query.getLength());
                 boolean isKnown = question.startsWith("\4shop\3svc\5local\0");
-                answer.putShort(2, (short) (isKnown ? 0x8580 : 0x8583));
+                boolean fails = question.contains("\6broken\0");
+                answer.putShort(2, (short) (isKnown ? 0x8580 : fails ? 0x8582 : 0x8583));
                 if (isKnown) {
                     answer.putShort(6, (short) 1)
                             .putShort((short) 0xc00c)
