@@ -39,9 +39,9 @@ final class ClusterService {
 
     /**
      * The etcd version that the server reports. Clients enable features based on it, and they trust progress
-     * notifications from this version on.
+     * notifications from 3.5.13 on. kubeadm requires 3.5.24.
      */
-    static final String VERSION = "3.5.13";
+    static final String VERSION = "3.5.24";
 
     static final String CLUSTER_VERSION = "3.5.0";
 

@@ -1,7 +1,10 @@
 package org.consort.etcd;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
+import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonStreamParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -26,7 +29,10 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A call over HTTP/1.1 with JSON messages. The request body contains all of the call's requests, as consecutive JSON
@@ -42,6 +48,9 @@ final class JsonCall extends Call {
      * for each value that it parses.
      */
     private static final int MAX_VALUES = 1 << 15;
+
+    /** A number of 15 to 19 digits in scientific notation. The groups are its fraction and its exponent. */
+    private static final Pattern LARGE_NUMBER = Pattern.compile("-?\\d(?:\\.(\\d+))?[eE]\\+?(1[4-8])");
 
     /** The parser ignores unknown fields, as etcd does, because Patroni sends some. */
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
@@ -85,13 +94,30 @@ final class JsonCall extends Call {
                     throw new JsonParseException("it has more than " + limit + " requests");
                 }
                 Message.Builder request = prototype.newBuilderForType();
-                PARSER.merge(objects.next().toString(), request);
+                JsonElement json = objects.next();
+                refuseRoundedNumbers(json);
+                PARSER.merge(json.toString(), request);
                 requests.add((Q) request.build());
             }
         } catch (JsonParseException | InvalidProtocolBufferException e) {
             throw EtcdError.own(Status.INVALID_ARGUMENT, "invalid body: " + e.getMessage());
         }
         return requests;
+    }
+
+    /** A rounded revision would make a watch miss events, or a comparison fail. */
+    private static void refuseRoundedNumbers(JsonElement json) {
+        if (json instanceof JsonObject object) {
+            object.asMap().values().forEach(JsonCall::refuseRoundedNumbers);
+        } else if (json instanceof JsonArray array) {
+            array.forEach(JsonCall::refuseRoundedNumbers);
+        } else if (json instanceof JsonPrimitive value && value.isNumber()) {
+            Matcher number = LARGE_NUMBER.matcher(value.getAsString());
+            if (number.matches()
+                    && Objects.toString(number.group(1), "").length() < Integer.parseInt(number.group(2))) {
+                throw new JsonParseException("the number " + value + " has lost digits: send it as a string");
+            }
+        }
     }
 
     @Override
@@ -191,6 +217,7 @@ final class JsonCall extends Call {
         error.addProperty("code", status.getCode().value());
         error.addProperty("grpc_code", status.getCode().value());
         error.addProperty("http_code", httpStatus(status).code());
+        error.addProperty("http_status", httpStatus(status).reasonPhrase());
         return error;
     }
 

@@ -80,6 +80,15 @@ class PortTest extends ThreeServers {
     }
 
     @Test
+    void a_rounded_revision_is_refused() throws Exception {
+        assertError(
+                400,
+                "has lost digits",
+                post("/v3/watch", "{\"create_request\":{\"key\":\"aw==\",\"start_revision\":1.7994823771235e+15}}"));
+        assertError(404, "lease not found", post("/v3/lease/revoke", "{\"ID\":1.799482377123456e+15}"));
+    }
+
+    @Test
     void a_json_stream_has_one_line_for_each_response() throws Exception {
         HttpRequest watch =
                 request("/v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}").build();
