@@ -17,7 +17,6 @@ import org.consort.commands.Problem;
 import org.consort.commands.Refusals;
 import org.consort.internal.ClientConnection;
 import org.consort.internal.PlainTextLogger;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
@@ -29,6 +28,9 @@ final class Exchange {
 
     private static final Logger LOG = PlainTextLogger.of(Exchange.class);
     private static final long POLL_MILLIS = 1_000;
+
+    /** A client is unlikely to give up sooner, and finding out whether it has scans all sockets of the machine. */
+    static final long PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final AsyncContext async;
     private final HttpServletResponse response;
@@ -79,7 +81,14 @@ final class Exchange {
     /** Sends a response immediately or, if it is pending, when it completes. */
     void send(ApiResponse answer) {
         if (answer.content() instanceof PendingBody pending) {
-            pending.response().whenComplete((known, failure) -> async.start(() -> sendKnown(pending, known, failure)));
+            long startNanos = all.clock.getAsLong();
+            pending.response().whenComplete((known, failure) -> {
+                boolean hasWaited = all.clock.getAsLong() - startNanos >= PATIENCE_NANOS;
+                async.start(() -> sendKnown(
+                        pending,
+                        hasWaited,
+                        known != null ? known : Problem.of(failure).response()));
+            });
             giveUpIfClosed(pending);
             return;
         }
@@ -115,8 +124,8 @@ final class Exchange {
                 .later();
     }
 
-    private void sendKnown(PendingBody pending, @Nullable ApiResponse known, @Nullable Throwable failure) {
-        if (client.isClosed()) {
+    private void sendKnown(PendingBody pending, boolean hasWaited, ApiResponse known) {
+        if (hasWaited && client.isClosed()) {
             pending.giveUp().run();
             // The client may have closed only its sending side, and must not then read an empty response with status
             // 200.
@@ -124,7 +133,7 @@ final class Exchange {
                     .header("Connection", "close")
                     .response());
         } else {
-            send(known != null ? known : Problem.of(failure).response());
+            send(known);
         }
     }
 

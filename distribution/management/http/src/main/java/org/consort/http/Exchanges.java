@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
 import org.consort.commands.ApiRequest;
 import org.consort.commands.ApiResponse;
 import org.consort.spi.MemoryShare;
@@ -41,6 +42,17 @@ final class Exchanges {
     private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
     private volatile boolean isOverdue;
+
+    /** Returns nanoseconds, as {@link System#nanoTime} does. */
+    final LongSupplier clock;
+
+    Exchanges() {
+        this(System::nanoTime);
+    }
+
+    Exchanges(LongSupplier clock) {
+        this.clock = clock;
+    }
 
     /** Begins an exchange. The exchange has no timeout, because the code that produces the response applies its own. */
     Exchange begin(HttpServletRequest request, HttpServletResponse response) {

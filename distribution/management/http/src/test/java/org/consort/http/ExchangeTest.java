@@ -11,16 +11,20 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.lang.reflect.Proxy;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.consort.commands.ApiRequest;
 import org.consort.commands.ApiResponse;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** Tests the responses that clients get while other clients have used up the memory for bodies. */
 class ExchangeTest {
 
     private static final int LARGE = 2 * BodyMemory.FREE_BYTES;
 
-    private final Exchanges all = new Exchanges();
+    private long nowNanos;
+    private final Exchanges all = new Exchanges(() -> nowNanos);
     private int status;
 
     private <T> T stub(Class<T> type, Map<String, Object> results) {
@@ -28,6 +32,8 @@ class ExchangeTest {
                 getClass().getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
                     if (method.getName().equals("setStatus")) {
                         status = (int) arguments[0];
+                    } else if (method.getName().equals("start")) {
+                        ((Runnable) arguments[0]).run();
                     }
                     return results.get(method.getName());
                 }));
@@ -92,6 +98,22 @@ class ExchangeTest {
         assertFalse(second.hold(LARGE));
         first.release();
         assertTrue(second.hold(LARGE));
+    }
+
+    /** The stubbed client has no socket, so it counts as gone as soon as the server looks for it. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void server_looks_for_the_client_only_if_the_request_has_had_to_wait() {
+        assertEquals(200, respondAfter(Exchange.PATIENCE_NANOS - 1));
+        assertEquals(504, respondAfter(Exchange.PATIENCE_NANOS));
+    }
+
+    private int respondAfter(long nanos) {
+        CompletableFuture<ApiResponse> granted = new CompletableFuture<>();
+        begin("POST").send(ApiResponse.later(granted, () -> {}));
+        nowNanos += nanos;
+        granted.complete(ApiResponse.of("granted"));
+        return status;
     }
 
     @Test
