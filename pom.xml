@@ -90,12 +90,12 @@
     <nullaway.version>0.14.3</nullaway.version>
     <aeron.version>1.51.0</aeron.version>
     <agrona.version>2.4.1</agrona.version>
-    <jackson.version>2.21.2</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <prometheus.version>1.10.0</prometheus.version>
     <ratis.version>3.3.0</ratis.version>
     <jazzer.version>0.25.1</jazzer.version>
     <junit.version>6.1.3</junit.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <!-- The version that Spring Boot 3.5 selects. The full tier tests the TCP transport on it too. -->
     <netty41.version>4.1.135.Final</netty41.version>
     <!-- The adapters are compiled against the oldest versions that they support. '.ci/outside spring' tests the newest too. -->
@@ -442,22 +442,12 @@
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.http.jetty12</artifactId>
-        <version>1.1.8</version>
+        <version>2.0.12</version>
       </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.http.servlet-api</artifactId>
         <version>6.1.0</version>
-      </dependency>
-      <dependency>
-        <groupId>commons-fileupload</groupId>
-        <artifactId>commons-fileupload</artifactId>
-        <version>1.6.0</version>
-      </dependency>
-      <dependency>
-        <groupId>commons-io</groupId>
-        <artifactId>commons-io</artifactId>
-        <version>2.21.0</version>
       </dependency>
       <dependency>
         <groupId>org.osgi</groupId>
@@ -557,7 +547,7 @@
       <dependency>
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
-        <version>1.5.27</version>
+        <version>1.5.38</version>
       </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>

@@ -158,11 +158,6 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Felix HTTP requires it for forms with file uploads. -->
-    <dependency>
-      <groupId>commons-fileupload</groupId>
-      <artifactId>commons-fileupload</artifactId>
-    </dependency>
   </dependencies>
 
   <build>

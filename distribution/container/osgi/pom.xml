@@ -90,10 +90,6 @@
       <artifactId>org.apache.felix.http.servlet-api</artifactId>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
-    <dependency>
-      <groupId>commons-fileupload</groupId>
-      <artifactId>commons-fileupload</artifactId>
-    </dependency>
     <!-- Bundles that a bare framework lacks. -->
     <dependency>
       <groupId>org.apache.felix</groupId>

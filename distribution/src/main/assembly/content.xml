@@ -110,8 +110,6 @@
         <include>com.google.code.findbugs:jsr305</include>
         <include>org.consort:consort-console</include>
         <include>org.apache.felix:org.apache.felix.http.servlet-api</include>
-        <include>commons-fileupload:commons-fileupload</include>
-        <include>commons-io:commons-io</include>
       </includes>
     </dependencySet>
     <dependencySet>

@@ -46,8 +46,6 @@
         <include>org.apache.felix:org.apache.felix.healthcheck.api</include>
         <include>io.prometheus:*</include>
         <include>com.google.code.findbugs:jsr305</include>
-        <include>commons-fileupload:commons-fileupload</include>
-        <include>commons-io:commons-io</include>
       </includes>
     </dependencySet>
     <!-- Installed only on request. -->

@@ -71,6 +71,18 @@ class StockFrameworksTest {
     }
 
     @Test
+    void karaf_features_depend_on_exactly_their_own_release() throws IOException {
+        List<String> ranges = Pattern.compile("<feature version=\"([^\"]+)\"")
+                .matcher(Files.readString(OSGI.resolve("features.xml")))
+                .results()
+                .map(range -> range.group(1).replaceAll("^\\[(.+),\\1]$", "exact"))
+                .distinct()
+                .toList();
+
+        assertEquals(List.of("exact"), ranges);
+    }
+
+    @Test
     @Tag("full")
     void readme_steps_yield_two_nodes_that_accept_bundles_switch_their_stack_and_serve_the_console() throws Exception {
         run("mkdir -p felix/bundle felix/conf; cd felix\n" + BARE_FELIX

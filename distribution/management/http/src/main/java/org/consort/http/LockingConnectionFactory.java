@@ -9,10 +9,10 @@ import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.internal.HttpConnection;
 
 /**
- * Creates HTTP connections that only one thread reads at a time. This works around a race in Jetty 12.0.32.
+ * Creates HTTP connections that only one thread reads at a time. This works around a race in Jetty 12.1.16.
  *
  * <p>Jetty answers an invalid or incomplete header on a second thread, and then resumes reading. The first thread may
- * not have released the connection's buffer yet, so both use and release it. The buffer comes from a pool, and may
+ * not have released the connection's buffer yet, so both may use and release it. The buffer comes from a pool, and may
  * belong to another client by then.
  */
 final class LockingConnectionFactory extends HttpConnectionFactory {
@@ -36,8 +36,7 @@ final class LockingConnectionFactory extends HttpConnectionFactory {
                 }
             }
         };
-        connection.setUseInputDirectByteBuffers(isUseInputDirectByteBuffers());
-        connection.setUseOutputDirectByteBuffers(isUseOutputDirectByteBuffers());
+        connection.setTransferEncodingChunkMaxLength(getTransferEncodingChunkMaxLength());
         return configure(connection, connector, endPoint);
     }
 }

@@ -1,17 +1,16 @@
 package org.consort.http;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.RetainableByteBuffer;
@@ -31,20 +30,20 @@ class LockingConnectionFactoryTest {
 
     private final CompletableFuture<Thread> resumed = new CompletableFuture<>();
 
-    private final List<AtomicInteger> releases = new CopyOnWriteArrayList<>();
+    private volatile boolean hasOvertaken;
 
     @Test
-    void pooled_buffer_of_an_invalid_http_request_is_released_only_once() throws Exception {
-        assertEquals(1, mostReleases(new LockingConnectionFactory(new HttpConfiguration())));
+    void reading_resumes_only_when_the_buffer_of_an_invalid_request_has_been_released() throws Exception {
+        assertFalse(readsOnTwoThreads(new LockingConnectionFactory(new HttpConfiguration())));
     }
 
     /** If this fails after an update of Jetty, the workaround may no longer be needed. */
     @Test
-    void jetty_without_the_workaround_releases_the_buffer_twice() throws Exception {
-        assertEquals(2, mostReleases(new HttpConnectionFactory()));
+    void jetty_without_the_workaround_reads_on_two_threads_at_once() throws Exception {
+        assertTrue(readsOnTwoThreads(new HttpConnectionFactory()));
     }
 
-    private int mostReleases(HttpConnectionFactory connections) throws Exception {
+    private boolean readsOnTwoThreads(HttpConnectionFactory connections) throws Exception {
         var server = new org.eclipse.jetty.server.Server(new Threads(), null, new Buffers());
         ServerConnector connector = new ServerConnector(server, 1, 1, connections);
         connector.setHost(InetAddress.getLoopbackAddress().getHostAddress());
@@ -57,7 +56,7 @@ class LockingConnectionFactoryTest {
         } finally {
             server.stop();
         }
-        return releases.stream().mapToInt(AtomicInteger::get).max().orElseThrow();
+        return hasOvertaken;
     }
 
     private final class Threads extends QueuedThreadPool {
@@ -72,18 +71,19 @@ class LockingConnectionFactoryTest {
         }
     }
 
-    /** Counts the releases of each buffer. */
+    /** Holds up the release of the first buffer. */
     private final class Buffers extends ByteBufferPool.NonPooling {
 
+        private final AtomicBoolean hasHeldUp = new AtomicBoolean();
+        private final AtomicBoolean hasAcquired = new AtomicBoolean();
+
         @Override
-        public RetainableByteBuffer acquire(int size, boolean direct) {
-            AtomicInteger count = new AtomicInteger();
-            boolean isFirst = releases.isEmpty();
-            releases.add(count);
+        public RetainableByteBuffer.Mutable acquire(int size, boolean direct) {
+            boolean isFirst = !hasAcquired.getAndSet(true);
             return new RetainableByteBuffer.Wrapper(RetainableByteBuffer.wrap(BufferUtil.allocate(size))) {
                 @Override
                 public boolean release() {
-                    if (count.incrementAndGet() == 1 && isFirst) {
+                    if (isFirst && !hasHeldUp.getAndSet(true)) {
                         letTheOtherThreadOvertake();
                     }
                     return true;
@@ -97,6 +97,7 @@ class LockingConnectionFactoryTest {
             while (other.isAlive() && !waitsForThisThread(other)) {
                 Thread.onSpinWait();
             }
+            hasOvertaken = !other.isAlive();
             resumed.complete(other);
         }
 
