@@ -29,8 +29,19 @@ public final class HomeFolders {
 
     private HomeFolders() {}
 
+    /** File Install splits its list of folders at commas, and replaces variables in it. Neither can be escaped. */
+    private static void checkPath(Path home) throws IOException {
+        for (String reserved : List.of(",", "${")) {
+            if (home.toAbsolutePath().toString().contains(reserved)) {
+                throw new IOException("the path of a home can't contain '" + reserved + "': " + home.toAbsolutePath()
+                        + ". Choose another folder with --home DIR");
+            }
+        }
+    }
+
     /** Creates the missing folders that a container writes to. The permissions of existing folders are not changed. */
     public static void create(Path home) throws IOException {
+        checkPath(home);
         Files.createDirectories(home.resolve("deploy"));
         boolean hasPermissions =
                 home.getFileSystem().supportedFileAttributeViews().contains("posix");
@@ -50,6 +61,7 @@ public final class HomeFolders {
      * Makes a home ready for a start. A home without a configuration gets the distribution's, with an encrypted group.
      */
     public static void prepare(Path base, Path home) throws IOException {
+        checkPath(home);
         if (new EtcFolder(home).exists()) {
             new TrustedPaths(base).checkHome(home, "--home");
         } else {
@@ -121,6 +133,7 @@ public final class HomeFolders {
      * whole configuration or none.
      */
     public static void initialize(Path base, Path home, Setup setup) throws IOException {
+        checkPath(home);
         boolean isNew = !Files.exists(home);
         // The shutdown hook delays the exit on a signal until the draft folder has been removed.
         Semaphore done = new Semaphore(0);

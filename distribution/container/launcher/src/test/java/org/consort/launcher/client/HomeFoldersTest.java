@@ -1,6 +1,9 @@
 package org.consort.launcher.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +21,18 @@ class HomeFoldersTest {
 
     private String permissions(String folder) throws IOException {
         return PosixFilePermissions.toString(Files.getPosixFilePermissions(home.resolve(folder)));
+    }
+
+    @Test
+    void path_that_file_install_would_misread_is_refused_before_anything_is_created() {
+        for (String reserved : new String[] {",", "${"}) {
+            Path odd = home.resolve("a" + reserved + "b}");
+
+            IOException refusal = assertThrows(IOException.class, () -> HomeFolders.prepare(home, odd));
+
+            assertTrue(refusal.getMessage().contains("can't contain '" + reserved + "'"), refusal.getMessage());
+            assertFalse(Files.exists(odd));
+        }
     }
 
     @Test
