@@ -181,8 +181,11 @@ final class ApiServlet extends HttpServlet {
         return new ApiRequest(caller, found, request.getQueryString(), body, node);
     }
 
-    /** Ends all event streams, and waits briefly for the other requests in progress to finish. */
+    /** Ends all event streams, and waits briefly for the other requests in progress to finish. Idempotent. */
     void close() {
+        if (exchanges.isStopping()) {
+            return;
+        }
         node.setServerRoutes(List.of());
         streams.close();
         pulses.close();

@@ -20,8 +20,11 @@ final class ConnectorSetup implements ConnectorFactory {
     private final ConnectionLimit limit;
     private final HttpListener listener;
     private final ConnectorRepair repair;
+    private final Runnable beforeStop;
 
-    ConnectorSetup(ConnectionLimit limit, HttpListener listener, ConnectorRepair repair) {
+    /** @param beforeStop runs when Jetty begins to stop, while its connections are still open */
+    ConnectorSetup(ConnectionLimit limit, HttpListener listener, ConnectorRepair repair, Runnable beforeStop) {
+        this.beforeStop = beforeStop;
         this.repair = repair;
         this.limit = limit;
         this.listener = listener;
@@ -44,6 +47,12 @@ final class ConnectorSetup implements ConnectorFactory {
         listener.starting(connector);
         connector.addConnectionFactory(new LockingConnectionFactory(http));
         repair.watch(connector);
+        server.addEventListener(new LifeCycle.Listener() {
+            @Override
+            public void lifeCycleStopping(LifeCycle event) {
+                beforeStop.run();
+            }
+        });
         return connector;
     }
 

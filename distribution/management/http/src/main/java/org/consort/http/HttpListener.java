@@ -124,6 +124,11 @@ final class HttpListener implements HttpConfiguration.Customizer {
         return request;
     }
 
+    /** Answers all further requests with status 503. */
+    void refuseRequests() {
+        closing = true;
+    }
+
     /** Closes the launcher's startup server, which has answered probes at the address until now. */
     private void closeStartupServer() throws IOException {
         try {
@@ -161,7 +166,7 @@ final class HttpListener implements HttpConfiguration.Customizer {
 
     /** Closes the server that {@link #open} has opened. The port is free when this returns. */
     void close() throws IOException {
-        closing = true;
+        refuseRequests();
         // Felix HTTP must not be started or stopped by two threads at once. Config Admin reports the deletion of the
         // configuration on its own thread, possibly while the Felix HTTP bundle is stopping, so the server must already
         // be closed by then.

@@ -13,7 +13,9 @@ import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
 import org.consort.internal.osgi.OpenGroup;
 import org.consort.internal.osgi.ProblemSource;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.cm.ManagedService;
@@ -94,7 +96,9 @@ final class Server {
     private void register() {
         registrations.add(bundles.registerService(Preprocessor.class, filter, new Hashtable<>()));
         registrations.add(bundles.registerService(
-                ConnectorFactory.class, new ConnectorSetup(connections, listener, repair), new Hashtable<>()));
+                ConnectorFactory.class,
+                new ConnectorSetup(connections, listener, repair, this::jettyStops),
+                new Hashtable<>()));
         registrations.add(bundles.registerService(
                 LongSupplier.class, audit, new Hashtable<>(Map.of("consort.counter", "http.denied"))));
         registrations.add(bundles.registerService(
@@ -106,6 +110,14 @@ final class Server {
                         "osgi.http.whiteboard.servlet.asyncSupported",
                         true))));
         registrations.add(bundles.registerService(ProblemSource.class, repair, new Hashtable<>()));
+    }
+
+    /** Felix HTTP stops Jetty as soon as the framework begins to stop, before it stops any bundle. */
+    private void jettyStops() {
+        if (bundles.getBundle(Constants.SYSTEM_BUNDLE_ID).getState() == Bundle.STOPPING) {
+            listener.refuseRequests();
+            servlet.close();
+        }
     }
 
     /** Closes the server, and then unregisters the services that the server used. */
