@@ -32,9 +32,10 @@ import org.consort.spi.ThreadRole;
  * progress at a time. So a write that must be sent again, because the group was busy or the table was missing, is not
  * overtaken. The messages of topics are sent as a {@link MessageBatch} instead.
  *
- * <p>A write that has to wait for the {@linkplain Turns turn} of its row moves to a separate queue for that row, as do
- * all later writes to the row. The writes to other rows continue, since the holder of the turn may be waiting for them.
- * The node does not leave the group while a queue exists. Thread-safe.
+ * <p>A write that has to wait for the {@linkplain Turns turn} of its row, or is {@linkplain WriteResult.Undecided
+ * undecided}, moves to a separate queue for that row, as do all later writes to the row. The writes to other rows
+ * continue, since the holder of the turn may be waiting for them. The node does not leave the group while a queue
+ * exists. Thread-safe.
  */
 final class AsyncWrites {
 
@@ -80,7 +81,7 @@ final class AsyncWrites {
             Table table,
             WriteBatch.Write write,
             Runnable check,
-            Function<Optional<Row>, T> result,
+            Function<Optional<Row>, WriteResult<T>> result,
             Deadline deadline,
             CompletableFuture<T> future,
             ListenerPool completer,
@@ -98,9 +99,30 @@ final class AsyncWrites {
             return new QueueId(table.name(), Optional.of(write.key()));
         }
 
-        void complete(Outcome<Optional<Row>> outcome) {
+        /**
+         * Returns the task that completes the future, or empty if the write is undecided and must first move to the
+         * queue of its row.
+         */
+        Optional<Runnable> completion(Outcome<Optional<Row>> outcome, boolean isInRowQueue) {
             try {
-                future.complete(result.apply(outcome.orThrow()));
+                WriteResult<T> next = result.apply(outcome.orThrow());
+                if (next instanceof WriteResult.Undecided<T> undecided) {
+                    if (!isInRowQueue) {
+                        return Optional.empty();
+                    }
+                    Supplier<T> value =
+                            undecided.write().apply(new Turns(table.fencedOnlyBy(write.fence()), write.key()));
+                    return Optional.of(() -> complete(value));
+                }
+                return Optional.of(() -> complete(((WriteResult.Known<T>) next).value()));
+            } catch (RuntimeException | Error e) {
+                return Optional.of(() -> fail(e));
+            }
+        }
+
+        private void complete(Supplier<T> value) {
+            try {
+                future.complete(value.get());
             } catch (RuntimeException | Error e) {
                 fail(e);
             }
@@ -131,6 +153,12 @@ final class AsyncWrites {
      */
     <T> CompletableFuture<T> submit(
             Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, T> result) {
+        return submitTentative(table, write, check, row -> new WriteResult.Known<>(() -> result.apply(row)));
+    }
+
+    /** Like {@link #submit}, for a write that the returned row may show to be undecided. */
+    <T> CompletableFuture<T> submitTentative(
+            Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, WriteResult<T>> result) {
         WriteBatch.Write fenced = write.fencedBy(table.fence());
         Supplier<Optional<CompletableFuture<T>>> attempt = () -> tryAdd(new Pending<>(
                 table,
@@ -233,7 +261,7 @@ final class AsyncWrites {
     }
 
     private void sendSoon(QueueId id) {
-        ListenerPool.WRITERS.execute(() -> take(id).ifPresent(writes -> {
+        ListenerPool.REQUESTS.execute(() -> take(id).ifPresent(writes -> {
             try {
                 while (!writes.isEmpty()) {
                     if (writes.getFirst().isMessage()) {
@@ -283,7 +311,7 @@ final class AsyncWrites {
                 break;
             }
         }
-        send(sent, isRowQueue ? batch::send : batch::sendWithoutWaiting);
+        send(sent, isRowQueue, isRowQueue ? batch::send : batch::sendWithoutWaiting);
         if (!sent.isEmpty()) {
             Pending<?> waiting = sent.removeFirst();
             add(waiting.rowQueue(), waiting);
@@ -304,6 +332,7 @@ final class AsyncWrites {
         if (!sent.isEmpty()) {
             send(
                     sent,
+                    false,
                     receiver -> receiver.accept(MessageBatch.send(
                             table, sent.stream().map(Pending::write).toList())));
             sent.descendingIterator().forEachRemaining(messages::addFirst);
@@ -311,9 +340,10 @@ final class AsyncWrites {
     }
 
     /** Sends writes, and removes those that get an outcome. */
-    private void send(Deque<Pending<?>> sent, Consumer<Consumer<List<Outcome<Optional<Row>>>>> batch) {
+    private void send(
+            Deque<Pending<?>> sent, boolean isRowQueue, Consumer<Consumer<List<Outcome<Optional<Row>>>>> batch) {
         try {
-            batch.accept(outcomes -> complete(sent, outcomes));
+            batch.accept(outcomes -> complete(sent, isRowQueue, outcomes));
         } catch (RuntimeException | Error e) {
             sent.forEach(pending -> fail(pending, new OutcomeUnknownException("the write failed: " + e, e)));
             sent.clear();
@@ -344,15 +374,20 @@ final class AsyncWrites {
      * Completes the futures of the sent writes on other threads, because their dependent stages are application code
      * that may wait for a later write.
      */
-    private void complete(Deque<Pending<?>> sent, List<Outcome<Optional<Row>>> outcomes) {
+    private void complete(Deque<Pending<?>> sent, boolean isRowQueue, List<Outcome<Optional<Row>>> outcomes) {
         Map<ListenerPool, List<Runnable>> completions = new HashMap<>();
         int bytes = 0;
         for (Outcome<Optional<Row>> outcome : outcomes) {
             Pending<?> pending = sent.removeFirst();
+            Optional<Runnable> completion = pending.completion(outcome, isRowQueue);
+            if (completion.isEmpty()) {
+                add(pending.rowQueue(), pending);
+                continue;
+            }
             bytes += pending.bytes();
             completions
                     .computeIfAbsent(pending.completer(), pool -> new ArrayList<>())
-                    .add(() -> pending.complete(outcome));
+                    .add(completion.get());
             pending.settled().complete(null);
         }
         room.release(bytes);

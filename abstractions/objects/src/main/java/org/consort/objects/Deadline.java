@@ -94,6 +94,16 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boole
         return limitNanos - elapsedNanos();
     }
 
+    /** Cancels a future at this deadline, on a thread that must not block. No timer remains once the future is done. */
+    void cancelWhenOver(CompletableFuture<?> future) {
+        if (!isInfinite() && !future.isDone()) {
+            CompletableFuture<Boolean> isOver =
+                    new CompletableFuture<Boolean>().completeOnTimeout(true, remainingNanos(), TimeUnit.NANOSECONDS);
+            isOver.thenRun(() -> future.cancel(false));
+            future.whenComplete((value, failure) -> isOver.complete(false));
+        }
+    }
+
     /**
      * Waits for a future until this deadline, but not longer than {@code maxNanos}. Returns true if the future is done.
      */

@@ -4,11 +4,13 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.PlainText;
+import org.consort.Provisional;
 import org.consort.RejectedException;
 import org.consort.database.CommitResult;
 import org.consort.database.Comparison;
@@ -89,6 +91,12 @@ public final class DistributedCountDownLatch {
     /** Returns how many more calls of {@link #countDown} are needed to open the latch. */
     public long getCount() {
         return remaining(table.lookUp(key), Deadline.forRequest());
+    }
+
+    /** The {@linkplain org.consort.objects asynchronous} form of {@link #getCount}. */
+    @Provisional
+    public CompletableFuture<Long> getCountAsync() {
+        return table.lookUpAsync(key, row -> remaining(row, Deadline.forRequest()));
     }
 
     /** Waits until the count is zero. */

@@ -3,14 +3,19 @@ package org.consort.objects;
 import static java.util.Objects.requireNonNull;
 
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongFunction;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.Provisional;
 import org.consort.RejectedException;
 import org.consort.database.CommitResult;
+import org.consort.database.Comparison;
+import org.consort.database.Comparison.Operator;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.Row;
@@ -67,7 +72,17 @@ public final class DistributedCounter {
 
     /** The current value. It includes every update that has completed anywhere before this call. */
     public long get() {
-        return table.lookUp(key).map(Row::number).orElse(0L);
+        return value(table.lookUp(key));
+    }
+
+    /** The asynchronous form of {@link #get}. See {@link #addAndGetAsync}. */
+    @Provisional
+    public CompletableFuture<Long> getAsync() {
+        return table.lookUpAsync(key, DistributedCounter::value);
+    }
+
+    private static long value(Optional<Row> row) {
+        return row.map(Row::number).orElse(0L);
     }
 
     /** Sets the value. */
@@ -136,10 +151,10 @@ public final class DistributedCounter {
 
     /**
      * Adds to the value without waiting for the group. The future completes with the new value. The
-     * {@linkplain org.consort.objects package} describes the order, threads and errors of asynchronous writes.
+     * {@linkplain org.consort.objects package} describes the order, threads and errors of asynchronous calls.
      */
     public CompletableFuture<Long> addAndGetAsync(long delta) {
-        return writeAsync(Transaction.builder().add(table.name(), key, delta));
+        return writeAsync(Transaction.builder().add(table.name(), key, delta), sum -> sum);
     }
 
     /** Adds 1, as {@link #addAndGetAsync} does. */
@@ -152,17 +167,29 @@ public final class DistributedCounter {
      */
     public CompletableFuture<Long> setAsync(long value) {
         return writeAsync(
-                Transaction.builder().put(table.name(), key, bytes(value)).get(table.name(), key));
+                Transaction.builder().put(table.name(), key, bytes(value)).get(table.name(), key), now -> now);
     }
 
-    private CompletableFuture<Long> writeAsync(Transaction.Builder steps) {
+    /** The asynchronous form of {@link #compareAndSet}. See {@link #addAndGetAsync}. */
+    @Provisional
+    public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value) {
+        Comparison.Builder row = Comparison.of(table.name(), key);
+        Transaction.Builder set = Transaction.builder().put(table.name(), key, bytes(value));
+        Transaction.Builder ifAbsent = expected == 0
+                ? Transaction.builder().branch(List.of(row.version(Operator.EQUAL, 0)), set, Transaction.builder())
+                : Transaction.builder();
+        return writeAsync(
+                Transaction.builder()
+                        .get(table.name(), key)
+                        .branch(List.of(row.value(Operator.EQUAL, bytes(expected))), set, ifAbsent),
+                before -> before == expected);
+    }
+
+    /** Queues steps that return the row once, and converts its value. */
+    private <T> CompletableFuture<T> writeAsync(Transaction.Builder steps, LongFunction<T> result) {
         return table.session()
                 .asyncWrites()
-                .submit(
-                        table,
-                        new WriteBatch.Write(key, steps, Long.BYTES),
-                        () -> {},
-                        row -> row.orElseThrow().number());
+                .submit(table, new WriteBatch.Write(key, steps, Long.BYTES), () -> {}, row -> result.apply(value(row)));
     }
 
     /** Sets the value if the current value equals {@code expected}. Returns true if the value was set. */

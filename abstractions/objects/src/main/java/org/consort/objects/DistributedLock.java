@@ -1,5 +1,6 @@
 package org.consort.objects;
 
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -7,8 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 import org.consort.Group;
 import org.consort.PlainText;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
@@ -26,11 +29,11 @@ import org.consort.database.LockRequest;
  * }
  * }</pre>
  *
- * <p>The lock belongs to a thread, and is reentrant. It is fair: requests are served in the order of the group's log.
- * Any number of threads may wait. A request queues again if its member rejoins or updates the database's bundle. The
- * lock is released when its member crashes or leaves, but not when its thread ends. If the member is only paused or cut
- * off, the grant is lost, but the next owner waits until this thread has unlocked, or for
- * {@code database.lock.delay.ms}. Deadlocks between locks are not detected.
+ * <p>The lock belongs to a thread, and is reentrant, unless it was acquired with {@link #lockAsync}. It is fair:
+ * requests are served in the order of the group's log. Any number of threads may wait. A request queues again if its
+ * member rejoins or updates the database's bundle. The lock is released when its member crashes or leaves, but not when
+ * its thread ends. If the member is only paused or cut off, the grant is lost, but the next owner waits until this
+ * thread has unlocked, or for {@code database.lock.delay.ms}. Deadlocks between locks are not detected.
  *
  * <p>A group has at most 16,384 locks that are held or requested. Each holder counts towards this limit, including each
  * holder of a read lock. Waiting threads count too, but at most 512 per member and lock, and fewer if many threads wait
@@ -97,6 +100,31 @@ public final class DistributedLock implements Lock {
                 .isPresent();
     }
 
+    /**
+     * Requests the lock for an owner that is not a thread, and waits for as long as it takes. The request is never
+     * reentrant, and occupies no thread. Cancelling the future, or letting it time out, withdraws the request. That
+     * does not apply to a future that was derived from it. The {@linkplain org.consort.objects package} describes the
+     * threads and errors of asynchronous calls.
+     */
+    @Provisional
+    public CompletableFuture<HeldLock> lockAsync() {
+        return acquireAsync(Long.MAX_VALUE, Optional::orElseThrow);
+    }
+
+    /** Like {@link #lockAsync}, but the result is empty if the timeout passes first. */
+    @Provisional
+    public CompletableFuture<Optional<HeldLock>> tryLockAsync(Duration timeout) {
+        return acquireAsync(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)), held -> held);
+    }
+
+    private <T> CompletableFuture<T> acquireAsync(long timeoutNanos, Function<Optional<HeldLock>, T> result) {
+        return AsyncAcquisition.start(
+                new Grant.Target(table, toString(), false, plainRequest(), table.database()::unlock),
+                id.key(),
+                Deadline.uninterruptible(timeoutNanos),
+                grant -> result.apply(grant.map(HeldLock::new)));
+    }
+
     private Optional<Grant> acquire(Deadline deadline) {
         Holding held = HELD.get().get(id);
         if (held != null) {
@@ -105,7 +133,7 @@ public final class DistributedLock implements Lock {
             return Optional.of(held.grant());
         }
         LockRequest request = request();
-        Grant.Target target = new Grant.Target(table, toString(), request, table.database()::unlock);
+        Grant.Target target = new Grant.Target(table, toString(), true, request, table.database()::unlock);
         // A thread that holds the write lock bypasses the local queue when it takes the read lock. The queued threads
         // are waiting for that write lock, so queuing behind them would deadlock.
         Optional<Grant> grant =
@@ -133,17 +161,20 @@ public final class DistributedLock implements Lock {
     private LockRequest request() {
         Holding other = HELD.get().get(new Id(id.group(), id.key(), !id.isExclusive()));
         if (other == null) {
-            return id.isExclusive()
-                    ? LockRequest.exclusive(table.name(), id.key())
-                    : LockRequest.shared(table.name(), id.key());
+            return plainRequest();
         } else if (id.isExclusive()) {
             throw new IllegalStateException("this thread holds the read lock '"
                     + PlainText.line(id.key().toString())
                     + "', so it would wait forever for the write lock: unlock the read lock first");
         }
         throwIfLost(other.grant());
-        return LockRequest.shared(table.name(), id.key())
-                .sameOwnerAs(other.grant().handle());
+        return plainRequest().sameOwnerAs(other.grant().handle());
+    }
+
+    private LockRequest plainRequest() {
+        return id.isExclusive()
+                ? LockRequest.exclusive(table.name(), id.key())
+                : LockRequest.shared(table.name(), id.key());
     }
 
     /**
@@ -214,13 +245,14 @@ public final class DistributedLock implements Lock {
     private Holding holding() {
         Holding held = HELD.get().get(id);
         if (held == null) {
-            throw new IllegalMonitorStateException("this thread does not hold " + this
-                    + ": a lock belongs to the thread that acquired it; a DistributedSemaphore's permit does not");
+            throw new IllegalMonitorStateException(
+                    "this thread does not hold " + this
+                            + ": a lock belongs to the thread that acquired it; lockAsync gives a handle that any thread may release");
         }
         return held;
     }
 
-    private static void throwIfLost(Grant grant) {
+    static void throwIfLost(Grant grant) {
         grant.hold().loss().ifPresent(why -> {
             throw new LockLostException(why);
         });

@@ -5,9 +5,9 @@ import static java.util.Objects.requireNonNull;
 import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
@@ -21,6 +21,7 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.PlainText;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.database.Database;
 import org.consort.database.Key;
@@ -67,6 +68,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     private final Table table;
     private final MapEncoding<K, V> encoding;
     private final Optional<Duration> timeToLive;
+    private final MapWrites<K, V> writes;
 
     /**
      * Receives the changes of a map from all members, one at a time and in the order of the log.
@@ -96,6 +98,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         this.table = table;
         this.encoding = encoding;
         this.timeToLive = timeToLive;
+        this.writes = new MapWrites<>(table, encoding, timeToLive);
     }
 
     /** Returns the map of this name, with {@linkplain Codec#of(Class) built-in codecs}. */
@@ -180,6 +183,14 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return Subscription.start(table, KeyRange.all(), events, listener::missed);
     }
 
+    /** Like {@link #listen}, but the listener also learns the previous value, and the kind of each change. */
+    @Provisional
+    public Registration watch(MapChange.Listener<K, V> listener) {
+        requireNonNull(listener, "listener");
+        return Subscription.start(
+                table, KeyRange.all(), event -> listener.changed(new MapChange<>(event, encoding)), listener::missed);
+    }
+
     // Reads
 
     @Override
@@ -221,7 +232,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Override
     public @Nullable V put(K key, V value) {
         Key row = encoding.key(key);
-        return previous(row, put(Transaction.builder().get(table.name(), row), row, encoding.bytes(value)));
+        return previous(row, writes.put(Transaction.builder().get(table.name(), row), row, encoding.bytes(value)));
     }
 
     /** Writes an entry that {@linkplain #withTimeToLive expires}. Returns the previous value, or null. */
@@ -244,7 +255,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
             }
             byte[] value = encoding.bytes(entry.getValue());
             table.awaitWritesBefore(row);
-            return new WriteBatch.Write(row, put(Transaction.builder(), row, value), value.length);
+            return new WriteBatch.Write(row, writes.put(Transaction.builder(), row, value), value.length);
         });
     }
 
@@ -254,93 +265,28 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         return previous(row, Transaction.builder().get(table.name(), row).delete(table.name(), row));
     }
 
-    /**
-     * Writes an entry without waiting for the group. The future completes with the previous value. The
-     * {@linkplain org.consort.objects package} describes the order, threads and errors of asynchronous writes.
-     */
-    public CompletableFuture<Optional<V>> putAsync(K key, V value) {
-        Key row = encoding.key(key);
-        byte[] bytes = encoding.bytes(value);
-        return previousAsync(row, put(Transaction.builder().get(table.name(), row), row, bytes), bytes.length);
-    }
-
-    /**
-     * Removes an entry without waiting for the group, like {@link #putAsync}. The future completes with the previous
-     * value.
-     */
-    public CompletableFuture<Optional<V>> removeAsync(K key) {
-        Key row = encoding.key(key);
-        return previousAsync(row, Transaction.builder().get(table.name(), row).delete(table.name(), row), 0);
-    }
-
-    private CompletableFuture<Optional<V>> previousAsync(Key row, Transaction.Builder getThenWrite, int valueBytes) {
-        BulkUpdate.sendPending(table);
-        return table.session()
-                .asyncWrites()
-                .submit(
-                        table,
-                        new WriteBatch.Write(row, getThenWrite, valueBytes),
-                        () -> encoding.checkKeyType(row),
-                        previous -> previous.map(encoding::value));
-    }
-
     @Override
     public @Nullable V putIfAbsent(K key, V value) {
         Key row = encoding.key(key);
         byte[] bytes = encoding.bytes(value);
-        Deadline deadline = Deadline.forRequest();
-        while (!tryWrite(row, put(Transaction.builder().ifAbsent(table.name(), row), row, bytes))) {
-            Optional<Row> present = table.get(row, deadline);
-            if (present.isPresent()) {
-                return encoding.value(present.get());
-            }
-        }
-        return null;
+        return encoding.valueOrNull(writes.putIfAbsent(turns(row), bytes));
     }
 
     @Override
     public @Nullable V replace(K key, V value) {
-        Key row = encoding.key(key);
         requireNonNull(value, "value");
-        AtomicReference<@Nullable V> previous = new AtomicReference<>();
-        turns(row).update(old -> {
-            previous.set(encoding.valueOrNull(old));
-            Transaction.Builder unchanged = ifUnchanged(row, old);
-            return old.isEmpty() ? unchanged : put(unchanged, row, encoding.replaced(Table.bytes(old.get()), value));
-        });
-        return previous.get();
+        return encoding.valueOrNull(writes.replace(turns(encoding.key(key)), value));
     }
 
     @Override
     public boolean replace(K key, V oldValue, V newValue) {
-        Key row = encoding.key(key);
         requireNonNull(newValue, "value");
-        return writeIfValue(row, oldValue, (steps, stored) -> put(steps, row, encoding.replaced(stored, newValue)));
+        return writes.writeIfValue(turns(encoding.key(key)), oldValue, Optional.of(newValue));
     }
 
     @Override
     public boolean remove(Object key, Object value) {
-        Key row = encoding.key(key);
-        return writeIfValue(row, value, (steps, stored) -> steps.delete(table.name(), row));
-    }
-
-    /**
-     * Performs a write if the row has the expected value. It first compares the encoded bytes, which usually match. If
-     * they differ, it compares the decoded values, because another version of the application may have encoded the same
-     * value differently.
-     */
-    private boolean writeIfValue(
-            Key key, Object value, BiFunction<Transaction.Builder, byte[], Transaction.Builder> write) {
-        byte[] expected = encoding.bytes(value);
-        while (!tryWrite(key, write.apply(Transaction.builder().ifValue(table.name(), key, expected), expected))) {
-            // The local replica now contains the write that made the condition fail.
-            Optional<Row> same = table.get(key, Deadline.forRequest()).filter(encoding.hasValue(value));
-            if (same.isEmpty()) {
-                return false;
-            }
-            expected = Table.bytes(same.get());
-        }
-        return true;
+        return writes.writeIfValue(turns(encoding.key(key)), value, Optional.empty());
     }
 
     @Override
@@ -350,17 +296,17 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         Key row = encoding.key(key);
         AtomicReference<@Nullable V> result = new AtomicReference<>();
         turns(row).update(old -> {
-            Transaction.Builder unchanged = ifUnchanged(row, old);
+            Transaction.Builder unchanged = writes.ifUnchanged(row, old);
             Function<@Nullable V, @Nullable V> call = before -> {
                 result.set(function.apply(key, before));
                 return result.get();
             };
             if (old.isEmpty()) {
                 V value = call.apply(null);
-                return value == null ? unchanged : put(unchanged, row, encoding.bytes(value));
+                return value == null ? unchanged : writes.put(unchanged, row, encoding.bytes(value));
             }
             byte[] bytes = encoding.updated(Table.bytes(old.get()), encoding.value(old.get()), call::apply);
-            return bytes == null ? unchanged.delete(table.name(), row) : update(unchanged, row, bytes);
+            return bytes == null ? unchanged.delete(table.name(), row) : writes.update(unchanged, row, bytes);
         });
         return result.get();
     }
@@ -400,7 +346,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         turns.refuseRecursion();
         byte[] bytes = turns.callUpdateFunction(() -> requireNonNull(encoding.updated(
                 Table.bytes(row), encoding.value(row), old -> function.apply(key, requireNonNull(old)))));
-        return WriteBatch.Write.ifUnchanged(table, row, update(Transaction.builder(), row.key(), bytes), bytes.length);
+        return WriteBatch.Write.ifUnchanged(
+                table, row, writes.update(Transaction.builder(), row.key(), bytes), bytes.length);
     }
 
     /**
@@ -428,32 +375,9 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         }
     }
 
-    private Transaction.Builder ifUnchanged(Key key, Optional<Row> row) {
-        return Transaction.builder()
-                .ifRevision(table.name(), key, row.map(Row::revision).orElse(0L));
-    }
-
-    private Transaction.Builder put(Transaction.Builder steps, Key key, byte[] value) {
-        return timeToLive.isPresent()
-                ? steps.put(table.name(), key, value, timeToLive.get())
-                : steps.put(table.name(), key, value);
-    }
-
-    /** Like {@link #put(Transaction.Builder, Key, byte[])}, but keeps the row's time to live if this view has none. */
-    private Transaction.Builder update(Transaction.Builder steps, Key key, byte[] value) {
-        return timeToLive.isEmpty()
-                ? steps.update(table.name(), key, Optional.of(value), OptionalLong.empty())
-                : put(steps, key, value);
-    }
-
     private @Nullable V previous(Key row, Transaction.Builder getThenWrite) {
         return encoding.valueOrNull(
                 turns(row).write(getThenWrite.build().steps()).orThrow().rows().get(0));
-    }
-
-    /** Submits a write, and returns false if one of its conditions does not hold. */
-    private boolean tryWrite(Key row, Transaction.Builder steps) {
-        return Table.isCommitted(turns(row).write(steps.build().steps()));
     }
 
     private Turns turns(Key row) {
@@ -462,6 +386,98 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         turns.refuseRecursion();
         table.awaitWritesBefore(row);
         return turns;
+    }
+
+    // Asynchronous calls
+
+    /**
+     * Reads an entry without waiting for the group. The {@linkplain org.consort.objects package} describes the order,
+     * threads and errors of asynchronous calls.
+     */
+    @Provisional
+    public CompletableFuture<Optional<V>> getAsync(K key) {
+        Key row = encoding.key(key);
+        return table.lookUpAsync(
+                row, found -> encoding.checkedIfAbsent(row, found).map(encoding::value));
+    }
+
+    /** The asynchronous form of {@link #containsKey}. */
+    @Provisional
+    public CompletableFuture<Boolean> containsKeyAsync(K key) {
+        Key row = encoding.key(key);
+        return table.lookUpAsync(
+                row, found -> encoding.checkedIfAbsent(row, found).isPresent());
+    }
+
+    /** The asynchronous form of {@link #containsValue}. */
+    @Provisional
+    public CompletableFuture<Boolean> containsValueAsync(V value) {
+        byte[] bytes = encoding.bytes(value).clone();
+        return table.readAsync(
+                () -> table.scanReplica(KeyRange.all()).anyMatch(encoding.hasValue(encoding.decode(bytes))));
+    }
+
+    /** The asynchronous form of {@link #size}. */
+    @Provisional
+    public CompletableFuture<Integer> sizeAsync() {
+        return table.readAsync(() -> (int) Math.min(table.count(KeyRange.all()), Integer.MAX_VALUE));
+    }
+
+    /** Reads a copy of the keys, as an iterator shows them, without waiting for the group. */
+    @Provisional
+    public CompletableFuture<List<K>> keysAsync() {
+        return table.readAsync(() -> table.scanReplica(KeyRange.all())
+                .map(row -> encoding.key(row.key()))
+                .toList());
+    }
+
+    /** Like {@link #keysAsync}, for the entries. */
+    @Provisional
+    public CompletableFuture<List<Entry<K, V>>> entriesAsync() {
+        return table.readAsync(() -> table.scanReplica(KeyRange.all())
+                .map(row -> Map.entry(encoding.key(row.key()), encoding.value(row)))
+                .toList());
+    }
+
+    /**
+     * Writes an entry without waiting for the group. The future completes with the previous value. The
+     * {@linkplain org.consort.objects package} describes the order, threads and errors of asynchronous calls.
+     */
+    public CompletableFuture<Optional<V>> putAsync(K key, V value) {
+        return writes.writeAsync(encoding.key(key), Optional.of(encoding.bytes(value)));
+    }
+
+    /**
+     * Removes an entry without waiting for the group, like {@link #putAsync}. The future completes with the previous
+     * value.
+     */
+    public CompletableFuture<Optional<V>> removeAsync(K key) {
+        return writes.writeAsync(encoding.key(key), Optional.empty());
+    }
+
+    /** The asynchronous form of {@link #putIfAbsent}. The result is empty if the entry was written. */
+    @Provisional
+    public CompletableFuture<Optional<V>> putIfAbsentAsync(K key, V value) {
+        return writes.putIfAbsentAsync(encoding.key(key), encoding.bytes(value));
+    }
+
+    /** The asynchronous form of {@link #replace(Object, Object)}. The result is empty if nothing was written. */
+    @Provisional
+    public CompletableFuture<Optional<V>> replaceAsync(K key, V value) {
+        return writes.replaceAsync(encoding.key(key), encoding.bytes(value));
+    }
+
+    /** The asynchronous form of {@link #replace(Object, Object, Object)}. */
+    @Provisional
+    public CompletableFuture<Boolean> replaceAsync(K key, V oldValue, V newValue) {
+        return writes.writeIfValueAsync(
+                encoding.key(key), encoding.bytes(oldValue), Optional.of(encoding.bytes(newValue)));
+    }
+
+    /** The asynchronous form of {@link #remove(Object, Object)}. */
+    @Provisional
+    public CompletableFuture<Boolean> removeAsync(K key, V value) {
+        return writes.writeIfValueAsync(encoding.key(key), encoding.bytes(value), Optional.empty());
     }
 
     // Views

@@ -25,7 +25,7 @@ public final class Grant {
 
     private final Hold hold;
 
-    private Grant(Hold hold) {
+    Grant(Hold hold) {
         this.hold = hold;
     }
 
@@ -46,12 +46,17 @@ public final class Grant {
             Function<Optional<Duration>, CompletableFuture<LockHandle>> request,
             Function<LockHandle, CompletableFuture<?>> release) {
 
-        /** Creates a target for a database lock that belongs to the acquiring thread. */
-        Target(Table table, String what, LockRequest lock, Function<LockHandle, CompletableFuture<?>> release) {
+        /** Creates a target for a database lock. */
+        Target(
+                Table table,
+                String what,
+                boolean belongsToThread,
+                LockRequest lock,
+                Function<LockHandle, CompletableFuture<?>> release) {
             this(
                     table,
                     what,
-                    true,
+                    belongsToThread,
                     lock.lockDelay().filter(Duration::isZero).isEmpty(),
                     timeout -> table.database().lock(timeout.map(lock::timeout).orElse(lock)),
                     release);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -187,14 +188,25 @@ final class Hold {
             Blocking.join(written);
             releaseNow();
         } else {
-            written.thenRunAsync(this::releaseNow, ListenerPool.WRITERS::execute);
+            written.thenRunAsync(this::releaseNow, ListenerPool.REQUESTS::execute);
         }
     }
 
+    /** Like {@link #release}, but does not block. The future completes on a thread that must not block. */
+    CompletableFuture<?> releaseAsync() {
+        CompletableFuture<?> written = written();
+        Executor sender = written.isDone() ? Runnable::run : ListenerPool.REQUESTS::execute;
+        return written.thenComposeAsync(done -> session.lease().withinLease(sendRelease()), sender);
+    }
+
     private void releaseNow() {
+        session.lease().awaitRelease(sendRelease());
+    }
+
+    private CompletableFuture<Void> sendRelease() {
         check();
         end.complete(Optional.empty());
-        session.lease().awaitRelease(giveUp());
+        return giveUp();
     }
 
     /** Sends the release request to the group, unless it has already been sent. */

@@ -13,6 +13,7 @@ import java.util.function.Consumer;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.Outcome;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.database.CommitResult;
 import org.consort.database.Database;
@@ -111,12 +112,23 @@ public final class LeaderElection {
      * {@linkplain Group.State#ACTIVE active}.
      */
     public Optional<MemberId> leader() {
-        if (table.session().group().state() != Group.State.ACTIVE) {
-            return Optional.empty();
-        }
-        return table.lookUp(key)
-                .flatMap(Row::writer)
-                .filter(leader -> !table.session().isGone(leader));
+        return isActive() ? leaderIn(table.lookUp(key)) : Optional.empty();
+    }
+
+    /** The {@linkplain org.consort.objects asynchronous} form of {@link #leader}. */
+    @Provisional
+    public CompletableFuture<Optional<MemberId>> leaderAsync() {
+        return isActive()
+                ? table.lookUpAsync(key, this::leaderIn)
+                : CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    private boolean isActive() {
+        return table.session().group().state() == Group.State.ACTIVE;
+    }
+
+    private Optional<MemberId> leaderIn(Optional<Row> row) {
+        return row.flatMap(Row::writer).filter(leader -> !table.session().isGone(leader));
     }
 
     /**
@@ -166,6 +178,7 @@ public final class LeaderElection {
                 Grant.Target target = new Grant.Target(
                         table,
                         "leadership of '" + key + "'",
+                        true,
                         LockRequest.exclusive(table.name(), key).lockDelay(Duration.ZERO),
                         handle -> resign(handle, resigned));
                 try {

@@ -34,14 +34,14 @@ final class ListenerPool {
      * listeners are busy.
      */
     static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MAX_THREADS);
-    /** Sends asynchronous writes. It runs no listeners, because listeners may wait for the writes. */
-    static final ListenerPool WRITERS = new ListenerPool("consort-objects-writer", THREADS);
+    /** Sends the requests of asynchronous calls. It runs no listeners, because listeners may wait for those calls. */
+    static final ListenerPool REQUESTS = new ListenerPool("consort-objects-request", THREADS);
     /** Wakes the threads that wait for a read, which must not depend on the application's callbacks. */
     static final ListenerPool READERS = new ListenerPool("consort-objects-reader", THREADS);
-    /** Completes the futures of asynchronous writes, and so runs their stages. */
+    /** Completes the futures of asynchronous calls, and so runs their stages. */
     private static final ListenerPool COMPLETIONS = new ListenerPool("consort-objects-completion", THREADS);
 
-    /** Takes the place of {@link #COMPLETIONS} for the writes of a stage, which may wait for them. */
+    /** Takes the place of {@link #COMPLETIONS} for the calls of a stage, which may wait for them. */
     private static final ListenerPool INNER_COMPLETIONS = new ListenerPool("consort-objects-inner-completion", THREADS);
 
     private static final ThreadLocal<ListenerPool> CURRENT = new ThreadLocal<>();
@@ -78,7 +78,7 @@ final class ListenerPool {
         this.timer = timer;
     }
 
-    /** Returns the pool that completes the future of a write of the calling thread. It is never that thread's pool. */
+    /** Returns the pool that completes the future of a call of the calling thread. It is never that thread's pool. */
     static ListenerPool completions() {
         return COMPLETIONS.equals(CURRENT.get()) ? INNER_COMPLETIONS : COMPLETIONS;
     }

@@ -92,13 +92,24 @@ final class MapEncoding<K, V> {
     }
 
     /** Like {@link #updated}, for a value that does not depend on the stored one. */
-    byte[] replaced(byte[] stored, V value) {
-        return requireNonNull(updated(stored, value, old -> value));
+    byte[] replaced(Row stored, V value) {
+        return requireNonNull(updated(Table.bytes(stored), value(stored), old -> value));
+    }
+
+    /** Returns false if {@link #replaced} does not depend on the stored value. */
+    boolean mayHaveUnknownParts() {
+        return values instanceof BuiltInCodec<V> builtIn
+                && builtIn.hasHeader()
+                && !Number.class.isAssignableFrom(builtIn.type());
+    }
+
+    V decode(byte[] bytes) {
+        return requireNonNull(values.decode(bytes), "the codec has decoded a value as null");
     }
 
     V value(Row row) {
         try {
-            return requireNonNull(values.decode(Table.bytes(row)), "the codec has decoded a value as null");
+            return decode(Table.bytes(row));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "can't decode the value of key " + PlainText.line(row.key().toString()) + " in table '"

@@ -127,6 +127,11 @@ final class MembershipLease {
         }
     }
 
+    /** Like {@link #awaitRelease}, but returns a future. */
+    CompletableFuture<Boolean> withinLease(CompletableFuture<Void> released) {
+        return released.thenApply(done -> true).completeOnTimeout(false, leaseNanos, TimeUnit.NANOSECONDS);
+    }
+
     void add(Hold hold) {
         holds.add(hold);
         startTicking();

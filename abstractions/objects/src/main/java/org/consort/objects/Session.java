@@ -45,6 +45,9 @@ final class Session {
     private final MembershipLease lease;
     private final Map<Object, Deque<CompletableFuture<Void>>> queues = new ConcurrentHashMap<>();
     private final AsyncWrites asyncWrites = new AsyncWrites();
+    private final AsyncReads asyncReads = new AsyncReads(this::catchUp);
+    private final AsyncReads localAsyncReads = new AsyncReads(this::awaitReplica);
+    private final Room lockRoom = new Room("asynchronous lock requests");
     private final LockQueues lockQueues;
     private final ReadPoints<?> readPoints;
     private final OutageWarnings outageWarnings = new OutageWarnings(System.nanoTime());
@@ -93,6 +96,26 @@ final class Session {
     /** Waits until this node's replica has everything that was acknowledged on any member before this call. */
     Outcome<?> catchUp(Deadline deadline) {
         return send(readPoints::request, deadline);
+    }
+
+    /** Like {@link #catchUp(Deadline)}, but throws if it fails. */
+    void catchUp() {
+        Outcome<?> outcome = catchUp(Deadline.forRequest());
+        if (!outcome.isDone()) {
+            throw Table.notExecuted(outcome).asFailure().exception();
+        }
+    }
+
+    private void awaitReplica() {
+        var unused = readLocally(database::revision, Deadline.forRequest());
+    }
+
+    AsyncReads asyncReads(boolean isLocal) {
+        return isLocal ? localAsyncReads : asyncReads;
+    }
+
+    Room lockRoom() {
+        return lockRoom;
     }
 
     LockQueues lockQueues() {

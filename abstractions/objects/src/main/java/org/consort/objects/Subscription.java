@@ -10,6 +10,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.consort.Registration;
 import org.consort.database.KeyRange;
+import org.consort.database.Row;
 import org.consort.database.RowEvent;
 import org.consort.database.Watch;
 import org.consort.database.WatchListener;
@@ -87,6 +88,10 @@ final class Subscription implements Registration {
         replaceWatch(Optional.empty());
     }
 
+    private static int bytes(Optional<Row> row) {
+        return row.map(present -> present.value().remaining()).orElse(0);
+    }
+
     /** Receives the events of one watch until the queue is full. Runs on the callback thread. */
     private final class Receiver implements WatchListener {
 
@@ -99,9 +104,9 @@ final class Subscription implements Registration {
         public void changed(long revision, List<RowEvent> events) {
             if (!isSuspended) {
                 for (RowEvent event : events) {
-                    int valueBytes =
-                            event.row().map(row -> row.value().remaining()).orElse(0);
-                    add(() -> listener.accept(event), event.key().length() + valueBytes);
+                    add(
+                            () -> listener.accept(event),
+                            event.key().length() + bytes(event.row()) + bytes(event.previous()));
                 }
                 added(revision);
             }

@@ -123,13 +123,21 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
     <T> Outcome<T> send(Supplier<CompletableFuture<T>> request, Deadline deadline) {
         Outcome<T> outcome = session.send(request, deadline);
         while (outcome.isRejected(DatabaseError.NO_SUCH_TABLE)) {
-            Outcome<Long> created = session.send(() -> database().create(name), deadline);
-            if (!created.isDone() && !created.isRejected(DatabaseError.TABLE_EXISTS)) {
-                return notExecuted(created);
+            Optional<Outcome<?>> failure = create(deadline);
+            if (failure.isPresent()) {
+                return notExecuted(failure.get());
             }
             outcome = session.send(request, deadline);
         }
         return outcome;
+    }
+
+    /** Creates the table unless it exists. Returns the failure, if any. */
+    Optional<Outcome<?>> create(Deadline deadline) {
+        Outcome<Long> created = session.send(() -> database().create(name), deadline);
+        return created.isDone() || created.isRejected(DatabaseError.TABLE_EXISTS)
+                ? Optional.empty()
+                : Optional.of(created);
     }
 
     Outcome<CommitResult> submit(Transaction.Builder steps, Deadline deadline) {
@@ -181,22 +189,15 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
     /** Waits for this node's asynchronous writes to a row. */
     void awaitWrites(Key key) {
         BulkUpdate.sendPending(this);
-        awaitWrites(
-                Turns.isHeld()
-                        ? UnfinishedWrites.ofThread().settled()
-                        : session.asyncWrites().settled(name, key));
+        awaitWrites(written(() -> session.asyncWrites().settled(name, key)));
     }
 
     /**
-     * Waits for this node's asynchronous writes to the table. A thread that has a turn waits only for its own, because
-     * those of other threads may be waiting for that turn.
+     * Returns what a call must wait for, which is usually the given writes. A thread that has a turn waits only for its
+     * own, because those of other threads may be waiting for that turn.
      */
-    private void awaitWrites() {
-        BulkUpdate.sendPending(this);
-        awaitWrites(
-                Turns.isHeld()
-                        ? UnfinishedWrites.ofThread().settled()
-                        : session.asyncWrites().settled(name));
+    private static CompletableFuture<Void> written(Supplier<CompletableFuture<Void>> writes) {
+        return Turns.isHeld() ? UnfinishedWrites.ofThread().settled() : writes.get();
     }
 
     private void awaitWrites(CompletableFuture<Void> settled) {
@@ -247,11 +248,9 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
 
     /** Waits until this node's replica has all writes to the table that were acknowledged or begun here. */
     void catchUp() {
-        awaitWrites();
-        Outcome<?> outcome = session.catchUp(Deadline.forRequest());
-        if (!outcome.isDone()) {
-            throw notExecuted(outcome).asFailure().exception();
-        }
+        BulkUpdate.sendPending(this);
+        awaitWrites(written(() -> session.asyncWrites().settled(name)));
+        session.catchUp();
     }
 
     /** Returns true if the application's reads are local. A callback can't wait for the group, so its reads are. */
@@ -265,6 +264,23 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
         return readsLocally() ? get(key, Deadline.forRequest()) : read(key);
     }
 
+    /** Like {@link #lookUp}, but linearizable in a callback too. The function may run application code. */
+    <T> CompletableFuture<T> lookUpAsync(Key key, Function<Optional<Row>, T> result) {
+        return readAsync(
+                () -> session.asyncWrites().settled(name, key), () -> result.apply(get(key, Deadline.forRequest())));
+    }
+
+    /** Like {@link #lookUpAsync}, for a function that reads any rows of this node's replica of the table. */
+    <T> CompletableFuture<T> readAsync(Supplier<T> read) {
+        return readAsync(() -> session.asyncWrites().settled(name), read);
+    }
+
+    private <T> CompletableFuture<T> readAsync(Supplier<CompletableFuture<Void>> writes, Supplier<T> read) {
+        BulkUpdate.sendPending(this);
+        return session.asyncReads(isLocal)
+                .submit(this, isLocal ? CompletableFuture.completedFuture(null) : written(writes), read);
+    }
+
     /** Reads the rows of a range for the application. */
     Iterator<Row> rows(KeyRange range) {
         prepareRangeRead();
@@ -273,7 +289,14 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
 
     /** Like {@link #rows}. */
     Stream<Row> scan(KeyRange range) {
-        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(rows(range), Spliterator.ORDERED), false);
+        prepareRangeRead();
+        return scanReplica(range);
+    }
+
+    /** Reads the rows of a range from this node's replica. */
+    Stream<Row> scanReplica(KeyRange range) {
+        return StreamSupport.stream(
+                Spliterators.spliteratorUnknownSize(new RowPages(this, range), Spliterator.ORDERED), false);
     }
 
     /** Counts the rows of a range for the application. */

@@ -133,7 +133,7 @@ record Turns(Table table, Key key) {
         try {
             return attempt.get();
         } catch (RuntimeException e) {
-            if (revision.equals(table.read(key).map(Row::revision))) {
+            if (revision.equals(table.read(key, Deadline.forRequest()).orThrow().map(Row::revision))) {
                 throw e;
             }
             return attempt.get();

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.consort.Group;
 import org.consort.Outcome;
+import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.database.CommitResult;
 import org.consort.database.DatabaseError;
@@ -104,6 +105,12 @@ public final class WorkQueue<T> {
     /** Returns the number of unacknowledged items, including the items that workers have taken. */
     public long size() {
         return table.size(KeyRange.prefix(prefix));
+    }
+
+    /** The {@linkplain org.consort.objects asynchronous} form of {@link #size}. */
+    @Provisional
+    public CompletableFuture<Long> sizeAsync() {
+        return table.readAsync(() -> table.count(KeyRange.prefix(prefix)));
     }
 
     /**

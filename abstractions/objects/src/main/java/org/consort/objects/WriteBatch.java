@@ -75,10 +75,17 @@ final class WriteBatch {
 
         /** Returns the number of transaction steps, including the step that checks the turn of a single write. */
         int stepCount() {
-            int nested = steps.get(0) instanceof TransactionStep.Branch branch
-                    ? branch.conditions().size() + branch.then().size()
-                    : 0;
-            return steps.size() + nested + 1;
+            return count(steps) + 1;
+        }
+
+        private static int count(List<TransactionStep> steps) {
+            int count = steps.size();
+            for (TransactionStep step : steps) {
+                if (step instanceof TransactionStep.Branch branch) {
+                    count += branch.conditions().size() + count(branch.then()) + count(branch.otherwise());
+                }
+            }
+            return count;
         }
 
         boolean isAddition() {
@@ -228,7 +235,7 @@ final class WriteBatch {
 
     private static Outcome<Optional<Row>> outcomeOfWrite(Outcome<CommitResult> transaction, int index) {
         List<Boolean> branches = transaction.isDone() ? transaction.orThrow().branches() : List.of();
-        if (!branches.isEmpty() && !branches.get(index)) {
+        if (!branches.isEmpty() && transaction.orThrow().rows().isEmpty() && !branches.get(index)) {
             return new Outcome.Rejected<>(DatabaseError.CONFLICT, "the row was written after it had been read");
         }
         return transaction.map(result ->

@@ -25,14 +25,17 @@
  * {@link org.consort.RejectedException} reports that a limit of the database is reached. After the node has left the
  * group, requests throw {@link org.consort.NotExecutedException}.
  *
- * <p><b>Asynchronous writes.</b> Methods whose names end in {@code Async} encode their arguments, and return a future.
- * The asynchronous writes of this node to one key of a map, or to one counter or topic, take effect in the order of the
+ * <p><b>Asynchronous calls.</b> Methods whose names end in {@code Async} encode their arguments, and return a future.
+ * An asynchronous read is linearizable in a callback too, and may see writes that were called after it. The
+ * asynchronous writes of this node to one key of a map, or to one counter or topic, take effect in the order of the
  * calls. Writes to different keys may overtake each other, and share entries of the log. Each write succeeds or fails
  * independently, with the same exceptions as a blocking write. A later read or blocking write of the key waits for
  * them, and so does closing the node. A thread's writes also precede its next release of a lock or permit, and its next
  * blocking write to any object. Cancelling a future does not withdraw the write. Futures complete on a pool of threads,
  * in any order. Their dependent stages may block. Other futures in this JVM wait if all 64 threads are busy: give slow
- * stages an executor of their own. If the unfinished writes take 16 MiB, a call waits for room, as a message does.
+ * stages an executor of their own. If the unfinished writes take 16 MiB, or 65,536 reads or lock requests are
+ * unfinished, a call waits for room, as a message does. On an object of {@link org.consort.Group#nonBlocking}, its
+ * future fails instead, so an event loop is never blocked.
  *
  * <p><b>Timeouts.</b> A method with a timeout reports an unreachable group as a timeout. It gives the group up to one
  * second for the first answer, even if the timeout is shorter.

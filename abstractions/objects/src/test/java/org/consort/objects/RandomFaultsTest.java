@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -100,6 +101,7 @@ class RandomFaultsTest {
     private final Map<String, Set<Holder>> holders = new ConcurrentHashMap<>();
     private final Sum counted = new Sum();
     private final Sum merged = new Sum();
+    private final Sum swapped = new Sum();
     private final AtomicLong numbers = new AtomicLong();
     private final Set<Long> added = ConcurrentHashMap.newKeySet();
     private final Set<Long> processed = ConcurrentHashMap.newKeySet();
@@ -186,6 +188,7 @@ class RandomFaultsTest {
         Caller.awaitLocks(group, 0);
         counted.check(DistributedCounter.of(group, "n").get());
         merged.check(map(group).getLinearizable("sum").orElseThrow());
+        swapped.check(requireNonNull(map(group).get("swapped")));
         while (queue(group).size() > 0) {
             process(queue(group)
                     .poll(Duration.ofSeconds(30))
@@ -236,7 +239,7 @@ class RandomFaultsTest {
     private void call(Group group, Random random) throws InterruptedException {
         Duration timeout = Duration.ofMillis(random.nextInt(20));
         long number = numbers.incrementAndGet();
-        switch (random.nextInt(9)) {
+        switch (random.nextInt(11)) {
             case 0 -> lock(group, timeout, random.nextInt(3));
             case 1 -> lead(group, timeout);
             case 2 ->
@@ -276,6 +279,8 @@ class RandomFaultsTest {
                 published.add(number);
                 publishBurst(group);
             }
+            case 8 -> lockAsync(group, timeout);
+            case 9 -> swapped.increment(() -> swapAsync(group));
             default -> {
                 DistributedMap.of(group, "scratch" + number, Long.class, Long.class)
                         .put(1L, 1L);
@@ -316,6 +321,31 @@ class RandomFaultsTest {
                 lock.unlock();
             }
         }
+    }
+
+    private void lockAsync(Group group, Duration timeout) {
+        await(DistributedLock.of(group, "x").tryLockAsync(timeout)).ifPresent(held -> {
+            try {
+                holdAlone("lock", group, held.grant());
+            } finally {
+                var unused = held.releaseAsync();
+            }
+        });
+    }
+
+    private static long swapAsync(Group group) {
+        while (true) {
+            Optional<Long> old = await(map(group).getAsync("swapped"));
+            if (old.isEmpty()
+                    ? await(map(group).putIfAbsentAsync("swapped", 1L)).isEmpty()
+                    : await(map(group).replaceAsync("swapped", old.get(), old.get() + 1))) {
+                return old.orElse(0L) + 1;
+            }
+        }
+    }
+
+    private static <T> T await(CompletableFuture<T> future) {
+        return Outcome.of(future).join().orThrow();
     }
 
     private void lead(Group group, Duration timeout) throws InterruptedException {

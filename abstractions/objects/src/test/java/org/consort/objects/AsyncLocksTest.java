@@ -1,0 +1,133 @@
+package org.consort.objects;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.consort.Group;
+import org.consort.NotExecutedException;
+import org.consort.RejectedException;
+import org.consort.database.Database;
+import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class AsyncLocksTest {
+
+    @RegisterExtension
+    final ConsortExtension consort = ConsortExtension.withMembers(1);
+
+    private Group group;
+    private DistributedLock lock;
+
+    @BeforeEach
+    void set_up() {
+        group = consort.group("a");
+        lock = DistributedLock.of(group.nonBlocking(), "x");
+    }
+
+    @Test
+    void handle_excludes_every_thread_until_any_thread_releases_it() {
+        HeldLock first = lock.lockAsync().join();
+        assertFalse(lock.tryLock());
+        assertEquals(Optional.empty(), lock.tryLockAsync(Duration.ZERO).join());
+        CompletableFuture<Optional<HeldLock>> second = lock.tryLockAsync(Duration.ofMinutes(1));
+
+        Caller.start(first::releaseAsync).join().join();
+
+        try (HeldLock held = second.join().orElseThrow()) {
+            first.close();
+            assertTrue(held.grant().fencingToken() > first.grant().fencingToken());
+            assertTrue(held.grant().isValid() && !first.grant().isValid());
+        }
+        Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void more_requests_wait_than_the_group_and_the_pools_have_room_for() {
+        HeldLock first = lock.lockAsync().join();
+        AtomicInteger inside = new AtomicInteger();
+        List<CompletableFuture<Void>> turns = IntStream.range(0, ListenerPool.MAX_THREADS + 100)
+                .mapToObj(i -> lock.lockAsync().thenCompose(held -> {
+                    assertEquals(1, inside.incrementAndGet());
+                    inside.decrementAndGet();
+                    return held.releaseAsync();
+                }))
+                .toList();
+        Caller.awaitLocks(group, 1 + LockQueues.NODE_REQUESTS / 2);
+
+        first.close();
+
+        turns.forEach(CompletableFuture::join);
+        Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void request_that_is_cancelled_or_times_out_leaves_nothing_behind() {
+        try (HeldLock unused = lock.lockAsync().join()) {
+            CompletableFuture<HeldLock> waiting = lock.lockAsync();
+            Caller.awaitLocks(group, 2);
+            waiting.cancel(false);
+            assertEquals(
+                    Optional.empty(), lock.tryLockAsync(Duration.ofMillis(50)).join());
+            Caller.awaitLocks(group, 1);
+        }
+        for (int i = 0; i < 200; i++) {
+            CompletableFuture<HeldLock> racing = lock.lockAsync();
+            if (i % 2 == 0) {
+                group.readPoint().join();
+            }
+            if (!racing.cancel(false)) {
+                racing.join().close();
+            }
+        }
+        lock.lockAsync().join().close();
+        Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void release_follows_the_fenced_writes_and_a_lost_lock_refuses_them() {
+        var map = DistributedMap.of(group, "m", String.class, Integer.class);
+        HeldLock released = lock.lockAsync().join();
+        var written = map.fencedBy(released.grant()).putAsync("k", 1);
+        Caller.start(released::releaseAsync).join().join();
+        assertEquals(Optional.empty(), written.join());
+
+        HeldLock lost = lock.lockAsync().join();
+        group.get(Database.class).unlock(lost.grant().handle()).join();
+        Caller.awaitAt(group, () -> !lost.grant().isValid());
+
+        assertInstanceOf(
+                RejectedException.class, failure(map.fencedBy(lost.grant()).replaceAsync("k", 1, 2)));
+        assertInstanceOf(LockLostException.class, failure(lost.releaseAsync()));
+    }
+
+    @Test
+    void waiting_requests_fail_when_their_node_stops() {
+        Group other = consort.start("b");
+        try (HeldLock unused = lock.lockAsync().join()) {
+            CompletableFuture<HeldLock> waiting = DistributedLock.of(other, "x").lockAsync();
+            Caller.awaitLocks(group, 2);
+
+            consort.stop("b");
+
+            assertInstanceOf(NotExecutedException.class, failure(waiting));
+        }
+    }
+
+    private static Throwable failure(CompletableFuture<?> future) {
+        return assertThrows(CompletionException.class, future::join).getCause();
+    }
+}
