@@ -12,6 +12,7 @@ import org.consort.objects.DistributedCounter;
 import org.consort.objects.DistributedLock;
 import org.consort.objects.DistributedReadWriteLock;
 import org.consort.objects.DistributedSemaphore;
+import org.consort.objects.HeldLock;
 import org.consort.objects.IdGenerator;
 
 /** Counters, IDs, locks, semaphores and latches. Hazelcast's open edition lacks most of them. */
@@ -34,6 +35,11 @@ final class CoordinationRows {
                 "lock+unlock",
                 Input.fixed("own locks"),
                 Side.consort(CoordinationRows::ownLocks),
+                HazelcastPeer.lock(false));
+        rows.many(
+                "lockAsync+releaseAsync",
+                Input.fixed("own locks"),
+                Side.consort(CoordinationRows::ownAsyncLocks),
                 HazelcastPeer.lock(false));
         rows.manyAndOne(
                 "lock+unlock",
@@ -73,12 +79,24 @@ final class CoordinationRows {
         });
     }
 
-    private static Operation ownLocks(Trial trial) throws Exception {
+    private static List<DistributedLock> lockOfEachCaller(Trial trial) throws Exception {
         Members<Group> groups = ConsortGroup.of(trial);
-        List<DistributedLock> locks = IntStream.range(0, trial.callers())
+        return IntStream.range(0, trial.callers())
                 .mapToObj(caller -> DistributedLock.of(groups.at(caller), trial.newName()))
                 .toList();
+    }
+
+    private static Operation ownLocks(Trial trial) throws Exception {
+        List<DistributedLock> locks = lockOfEachCaller(trial);
         return (caller, round) -> lockAndUnlock(locks.get(caller));
+    }
+
+    private static Operation ownAsyncLocks(Trial trial) throws Exception {
+        List<DistributedLock> locks = lockOfEachCaller(trial);
+        return (caller, round) -> locks.get(caller)
+                .lockAsync()
+                .thenCompose(HeldLock::releaseAsync)
+                .get();
     }
 
     private static void lockAndUnlock(Lock lock) {

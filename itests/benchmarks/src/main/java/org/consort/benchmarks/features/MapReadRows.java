@@ -42,6 +42,11 @@ final class MapReadRows {
                 "map.get",
                 Input.untouched("absent key, after clear() of %d", sizes.rows() * 3 / 10),
                 MapReadRows::getAfterClear);
+        rows.one(
+                "map.getAsync",
+                Input.untouched("%d in flight", sizes.batch()),
+                Side.consort(MapReadRows::getAsync),
+                Side.of("Hazelcast IMap", MapReadRows::getAsyncFromHazelcast));
         linearizable("map.size", Input.untouched("%d entries", sizes.rows()), MapReadRows::size);
         linearizable("map.iterate", Input.touched("%d records", sizes.rows() / 10), MapReadRows::iterate);
     }
@@ -65,6 +70,17 @@ final class MapReadRows {
         // A database has at most 1,024 tables by default, which leaves room for ten times this size.
         local("map.local.size", Input.untouched("beside %d other maps", sizes.batch() / 10), this::sizeBesideOtherMaps);
         local("map.local.iterate", Input.touched("%d records", sizes.rows()), MapReadRows::iterate);
+    }
+
+    private static Operation getAsync(Trial trial) throws Exception {
+        var maps = Maps.fill(Maps.consort(trial, Order.class), trial.size(), Order::numbered);
+        return Operation.burst(trial.size(), (caller, key) -> maps.at(caller).getAsync(key));
+    }
+
+    private static Operation getAsyncFromHazelcast(Trial trial) throws Exception {
+        var maps = Maps.fill(HazelcastPeer.<Order>map(trial), trial.size(), Order::numbered);
+        return Operation.burst(
+                trial.size(), (caller, key) -> maps.at(caller).getAsync(key).toCompletableFuture());
     }
 
     private static <V> Maps.Use get(Class<V> type, IntFunction<V> value) {

@@ -71,6 +71,11 @@ final class MapWriteRows {
                 Input.untouched("%d in flight", sizes.batch()),
                 Side.consort(this::putAsync),
                 Side.of("Hazelcast IMap", this::putAsyncIntoHazelcast));
+        rows.one(
+                "map.replaceAsync",
+                Input.untouched("%d in flight", sizes.batch()),
+                Side.consort(this::replaceAsync),
+                Side.of("Hazelcast IMap.putAsync (no condition)", this::putAsyncIntoHazelcast));
         one("map.putAll+clear", Input.touched("%d entries", sizes.rows() / 10), this::putAllAndClear);
         one("map.replaceAll", Input.touched("%d entries", sizes.batch()), MapWriteRows::replaceAll);
         rows.one(
@@ -142,6 +147,12 @@ final class MapWriteRows {
         Members<DistributedMap<Integer, byte[]>> maps = Maps.consort(trial, byte[].class);
         byte[] value = Data.bytes(sizes.smallBytes());
         return Operation.burst(trial.size(), (caller, key) -> maps.at(caller).putAsync(key, value));
+    }
+
+    private Operation replaceAsync(Trial trial) throws Exception {
+        byte[] value = Data.bytes(sizes.smallBytes());
+        var maps = Maps.fill(Maps.consort(trial, byte[].class), trial.size(), key -> value);
+        return Operation.burst(trial.size(), (caller, key) -> maps.at(caller).replaceAsync(key, value, value));
     }
 
     private Operation putAsyncIntoHazelcast(Trial trial) throws Exception {
