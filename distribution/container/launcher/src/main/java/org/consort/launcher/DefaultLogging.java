@@ -14,7 +14,6 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.filter.Filter;
 import ch.qos.logback.core.joran.spi.JoranException;
-import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
@@ -37,7 +36,6 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
 
     private static final long FILE_BYTES = 10_000_000;
     private static final long SIZE_CHECK_MILLIS = 1_000;
-    private static final int OLD_FILES = 9;
 
     /** The system property that names {@code etc/logback.xml}. */
     static final String FILE_PROPERTY = "logback.configurationFile";
@@ -95,15 +93,10 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
                 .or(() -> last);
     }
 
-    private OutputStreamAppender<ILoggingEvent> file(Path folder) {
+    RollingFileAppender<ILoggingEvent> file(Path folder) {
         RollingFileAppender<ILoggingEvent> file = new RollingFileAppender<>();
-        file.setFile(folder.resolve("consort.log").toString());
-        FixedWindowRollingPolicy rolling = new FixedWindowRollingPolicy();
-        rolling.setContext(getContext());
-        rolling.setParent(file);
-        rolling.setFileNamePattern(folder.resolve("consort.%i.log").toString());
-        rolling.setMinIndex(1);
-        rolling.setMaxIndex(OLD_FILES);
+        NumberedLogs rolling = new NumberedLogs(folder);
+        file.setFile(rolling.getActiveFileName());
         rolling.start();
         SizeBasedTriggeringPolicy<ILoggingEvent> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(getContext());
@@ -114,7 +107,8 @@ public final class DefaultLogging extends ContextAwareBase implements Configurat
         size.start();
         file.setRollingPolicy(rolling);
         file.setTriggeringPolicy(size);
-        return started(file, "file", "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0} - %msg%n%ex");
+        started(file, "file", "%d{yyyy-MM-dd HH:mm:ss.SSS} %-5level [%thread] %logger{0} - %msg%n%ex");
+        return file;
     }
 
     /**
