@@ -9,7 +9,11 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.URI;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import org.consort.processes.Await;
 import org.junit.jupiter.api.Tag;
@@ -221,11 +226,53 @@ class HttpTest extends ContainerFixture {
                         .contains("\"held\":false"),
                 homes.get(0)::log);
 
-        homes.get(0).run("stop").expect(0);
+        try (Socket upload =
+                send("PUT " + GROUPS + "/tables/stock/row?key=slow", "Content-Length: 9\r\nExpect: 100-continue")) {
+            // The server asks for the body when it begins to read it.
+            assertEquals('H', upload.getInputStream().read());
 
+            homes.get(0).run("stop").expect(0);
+
+            String answer = readAll(upload);
+            assertTrue(answer.contains("HTTP/1.1 503") && answer.contains("problem:stopping"), answer);
+        }
         assertEquals(503, waiting.join().statusCode(), waiting.join()::body);
         assertTrue(waiting.join().body().contains("stopping"), waiting.join()::body);
         assertEquals(false, homes.get(0).log().contains("a request failed"), homes.get(0)::log);
+    }
+
+    @Test
+    void refused_paths_get_problem_details_and_tokens_keep_their_case() throws Exception {
+        start("a");
+        for (String request :
+                List.of("PUT " + GROUPS + "/tables/a%2Fb", "GET /v1/%zz", "GET /v1/" + "x".repeat(20_000))) {
+            try (Socket socket = send(request, "Accept: */*")) {
+                String answer = readAll(socket);
+                assertTrue(answer.contains("application/problem+json") && answer.contains("Connection: close"), answer);
+            }
+        }
+        HttpRequest.Builder guarded =
+                HttpRequest.newBuilder(URI.create(servers.get(0) + GROUPS + "/tables/scheduler.none/rows"));
+        List<Integer> statuses = new ArrayList<>();
+        for (String token : List.of(PASSWORD, PASSWORD.toUpperCase(Locale.ROOT))) {
+            guarded.setHeader("Authorization", "Bearer " + token);
+            statuses.add(client.send(guarded.build(), BodyHandlers.discarding()).statusCode());
+        }
+        assertEquals(List.of(404, 401), statuses);
+    }
+
+    private Socket send(String request, String headers) throws IOException {
+        Socket socket = new Socket(
+                InetAddress.getLoopbackAddress(), URI.create(servers.get(0)).getPort());
+        socket.setSoTimeout(60_000);
+        socket.getOutputStream()
+                .write((request + " HTTP/1.1\r\nHost: 127.0.0.1\r\n" + headers + "\r\n\r\n")
+                        .getBytes(StandardCharsets.UTF_8));
+        return socket;
+    }
+
+    private static String readAll(Socket socket) throws IOException {
+        return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     @Test

@@ -6,10 +6,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.consort.commands.Problem;
+import org.consort.commands.Refusals;
 
 /**
  * Reads the body of a request as it arrives. No thread blocks while the body arrives, and memory is allocated only for
@@ -59,11 +60,13 @@ final class BodyReader implements ReadListener {
         try {
             BodyReader reader = new BodyReader(exchange, request.getInputStream(), bounds.bodyBytes());
             reader.in.setReadListener(reader);
-            return reader.whole
-                    .orTimeout(bounds.timeoutMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(failure -> {
-                        throw failure instanceof TimeoutException ? late() : (RuntimeException) failure;
+            exchange.within(reader.whole, Duration.ofMillis(bounds.timeoutMillis()))
+                    .whenComplete((body, failure) -> {
+                        if (failure instanceof TimeoutException) {
+                            reader.whole.completeExceptionally(exchange.isStopping() ? Refusals.stopping() : late());
+                        }
                     });
+            return reader.whole;
         } catch (IOException e) {
             return CompletableFuture.failedFuture(incomplete(e));
         }
@@ -97,7 +100,7 @@ final class BodyReader implements ReadListener {
     }
 
     private static Problem incomplete(Throwable failure) {
-        return Problem.bad("no-body", "the request body is incomplete: " + failure.getMessage());
+        return Problem.bad("no-body", "the request body is incomplete: " + failure);
     }
 
     private static Problem late() {

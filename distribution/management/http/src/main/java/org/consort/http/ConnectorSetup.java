@@ -9,8 +9,8 @@ import org.eclipse.jetty.util.component.LifeCycle;
 
 /**
  * Adds to Jetty's connector the {@link ConnectionLimit}, {@link AcceptedSockets}, {@link DeadSelectors}, the
- * {@link LockingConnectionFactory}, the {@link ConnectionOwner} and the {@link HttpListener}, which answers 503 while
- * the server starts or stops.
+ * {@link LockingConnectionFactory}, {@link JettyProblems}, the {@link ConnectionOwner} and the {@link HttpListener},
+ * which answers 503 while the server starts or stops.
  *
  * <p>Felix HTTP has no settings for these, and exposes Jetty's server only to connector factories. So this factory
  * takes the existing connector from the server, and returns it with the additions.
@@ -38,6 +38,10 @@ final class ConnectorSetup implements ConnectorFactory {
         ServerConnector connector = (ServerConnector) server.getConnectors()[0];
         HttpConfiguration http =
                 connector.getConnectionFactory(HttpConnectionFactory.class).getHttpConfiguration();
+        // Otherwise a header that differs only in its case, such as a token, is replaced by the connection's earlier
+        // one.
+        http.setHeaderCacheCaseSensitive(true);
+        server.setErrorHandler(new JettyProblems());
         http.addCustomizer(listener);
         http.addCustomizer(ConnectionOwner::attach);
         install(connector, limit);

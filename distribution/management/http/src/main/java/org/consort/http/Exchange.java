@@ -5,6 +5,7 @@ import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -60,6 +61,15 @@ final class Exchange {
      */
     boolean hold(int bytes) {
         return requestMemory.hold(bytes);
+    }
+
+    /** See {@link Exchanges#within}. */
+    <T> CompletableFuture<T> within(CompletableFuture<T> future, Duration time) {
+        return all.within(future, time);
+    }
+
+    boolean isStopping() {
+        return all.isStopping();
     }
 
     /** Keeps the connection open for another request. Called once the request body has been read completely. */
