@@ -53,7 +53,7 @@ final class AsyncAcquisition<T> {
     private CompletableFuture<T> start() {
         future.whenComplete((value, failure) -> awaited.cancel(false));
         session.lockQueues().add(lock, admitted);
-        await(admitted.copy(), deadline).whenComplete((turn, gaveUp) -> request(deadline.isInfinite()));
+        await(admitted.copy(), deadline).whenComplete((turn, gaveUp) -> request(deadline.hasGrace()));
         return future;
     }
 
@@ -67,6 +67,7 @@ final class AsyncAcquisition<T> {
         return step;
     }
 
+    /** @param waits false for the first request of a short timeout, which could otherwise miss a free lock */
     private void request(boolean waits) {
         Deadline limit = waits ? deadline : deadline.withGrace();
         if (future.isDone() || limit.isOver()) {

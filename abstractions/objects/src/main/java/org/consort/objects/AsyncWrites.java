@@ -16,6 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
@@ -80,7 +81,7 @@ final class AsyncWrites {
     private record Pending<T>(
             Table table,
             WriteBatch.Write write,
-            Runnable check,
+            UnaryOperator<WriteBatch.Write> prepare,
             Function<Optional<Row>, WriteResult<T>> result,
             Deadline deadline,
             CompletableFuture<T> future,
@@ -153,17 +154,28 @@ final class AsyncWrites {
      */
     <T> CompletableFuture<T> submit(
             Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, T> result) {
-        return submitTentative(table, write, check, row -> new WriteResult.Known<>(() -> result.apply(row)));
+        UnaryOperator<WriteBatch.Write> prepare = same -> {
+            check.run();
+            return same;
+        };
+        return submitTentative(table, write, prepare, row -> new WriteResult.Known<>(() -> result.apply(row)));
     }
 
-    /** Like {@link #submit}, for a write that the returned row may show to be undecided. */
+    /**
+     * Like {@link #submit}, for a write that the returned row may show to be undecided.
+     *
+     * @param prepare runs before each attempt, as a check does, and returns the write to send
+     */
     <T> CompletableFuture<T> submitTentative(
-            Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, WriteResult<T>> result) {
+            Table table,
+            WriteBatch.Write write,
+            UnaryOperator<WriteBatch.Write> prepare,
+            Function<Optional<Row>, WriteResult<T>> result) {
         WriteBatch.Write fenced = write.fencedBy(table.fence());
         Supplier<Optional<CompletableFuture<T>>> attempt = () -> tryAdd(new Pending<>(
                 table,
                 fenced,
-                check,
+                prepare,
                 result,
                 Deadline.forRequest(),
                 new CallbackFuture<>(),
@@ -261,7 +273,8 @@ final class AsyncWrites {
     }
 
     private void sendSoon(QueueId id) {
-        ListenerPool.REQUESTS.execute(() -> take(id).ifPresent(writes -> {
+        ListenerPool pool = id.row().isPresent() ? ListenerPool.ROW_WRITERS : ListenerPool.REQUESTS;
+        pool.execute(() -> take(id).ifPresent(writes -> {
             try {
                 while (!writes.isEmpty()) {
                     if (writes.getFirst().isMessage()) {
@@ -302,10 +315,10 @@ final class AsyncWrites {
                 writes.removeFirst();
                 continue;
             }
-            Optional<Throwable> refusal = refusal(writes.getFirst());
-            if (refusal.isPresent()) {
-                fail(writes.removeFirst(), refusal.get());
-            } else if (batch.tryAdd(writes.getFirst().write())) {
+            Optional<WriteBatch.Write> write = prepareOrFail(writes.getFirst());
+            if (write.isEmpty()) {
+                writes.removeFirst();
+            } else if (batch.tryAdd(write.get())) {
                 sent.add(writes.removeFirst());
             } else {
                 break;
@@ -326,7 +339,7 @@ final class AsyncWrites {
         int bytes = 0;
         while (!messages.isEmpty() && sent.size() < MessageBatch.LIMIT && bytes < WriteBatch.LIMIT_BYTES) {
             Pending<?> message = messages.removeFirst();
-            refusal(message).ifPresentOrElse(refusal -> fail(message, refusal), () -> sent.add(message));
+            prepareOrFail(message).ifPresent(write -> sent.add(message));
             bytes += message.write().bytes();
         }
         if (!sent.isEmpty()) {
@@ -351,22 +364,22 @@ final class AsyncWrites {
     }
 
     /**
-     * Returns the reason why a write must not be sent, or empty if it may be sent. A write may wait behind other writes
+     * Returns the write to send, or fails its future and returns empty. A write may wait behind other writes
      * indefinitely, but it fails if its deadline has passed while the group is unavailable.
      */
-    private static Optional<Throwable> refusal(Pending<?> pending) {
+    private Optional<WriteBatch.Write> prepareOrFail(Pending<?> pending) {
         Group group = pending.table().session().group();
         try {
             if (pending.deadline().isOver() && group.state() != Group.State.ACTIVE) {
-                return Optional.of(new NotExecutedException(
+                throw new NotExecutedException(
                         Outcome.Reason.BLOCKED,
                         "the write has waited too long behind earlier writes; this node is " + group.state() + " "
-                                + group.stateDetail()));
+                                + group.stateDetail());
             }
-            pending.check().run();
-            return Optional.empty();
+            return Optional.of(pending.prepare().apply(pending.write()));
         } catch (RuntimeException | Error e) {
-            return Optional.of(e);
+            fail(pending, e);
+            return Optional.empty();
         }
     }
 

@@ -77,6 +77,10 @@ record Deadline(long startNanos, long limitNanos, boolean isInterruptible, boole
         return new Deadline(startNanos, Math.max(limitNanos, GRACE_NANOS), isInterruptible, isStandby);
     }
 
+    boolean hasGrace() {
+        return limitNanos >= GRACE_NANOS;
+    }
+
     boolean isInfinite() {
         return limitNanos == Long.MAX_VALUE;
     }

@@ -1,10 +1,13 @@
 package org.consort.objects;
 
+import static java.util.Objects.requireNonNull;
+
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
@@ -102,9 +105,10 @@ public final class DistributedLock implements Lock {
 
     /**
      * Requests the lock for an owner that is not a thread, and waits for as long as it takes. The request is never
-     * reentrant, and occupies no thread. Cancelling the future, or letting it time out, withdraws the request. That
-     * does not apply to a future that was derived from it. The {@linkplain org.consort.objects package} describes the
-     * threads and errors of asynchronous calls.
+     * reentrant, and occupies no thread. Cancelling the future, or letting it time out, withdraws the request. <b>Do
+     * neither to a derived future:</b> its stage would never run, so nothing would release the lock.
+     * {@link #withLockAsync} has no such trap. The {@linkplain org.consort.objects package} describes the threads and
+     * errors of asynchronous calls.
      */
     @Provisional
     public CompletableFuture<HeldLock> lockAsync() {
@@ -115,6 +119,24 @@ public final class DistributedLock implements Lock {
     @Provisional
     public CompletableFuture<Optional<HeldLock>> tryLockAsync(Duration timeout) {
         return acquireAsync(Math.max(0, TimeUnit.NANOSECONDS.convert(timeout)), held -> held);
+    }
+
+    /**
+     * Acquires the lock as {@link #lockAsync} does, starts a task, and releases the lock when the task's stage has
+     * completed, whatever happens to the returned future. That future completes after the release, with the task's
+     * result or failure, or else with {@link LockLostException}. Cancelling it, or letting it time out, withdraws a
+     * request that still waits.
+     *
+     * @param task gets the grant, with which it should {@linkplain DistributedMap#fencedBy fence} its writes
+     */
+    @Provisional
+    public <T> CompletableFuture<T> withLockAsync(Function<Grant, ? extends CompletionStage<T>> task) {
+        requireNonNull(task, "task");
+        CompletableFuture<HeldLock> request = lockAsync();
+        CompletableFuture<T> result =
+                request.thenCompose(held -> held.releaseAfter(task)).copy();
+        result.whenComplete((value, failure) -> request.cancel(false));
+        return result;
     }
 
     private <T> CompletableFuture<T> acquireAsync(long timeoutNanos, Function<Optional<HeldLock>, T> result) {

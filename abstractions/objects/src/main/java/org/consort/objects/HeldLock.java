@@ -2,6 +2,8 @@ package org.consort.objects;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import org.consort.Provisional;
 import org.consort.spi.CallbackFuture;
 
@@ -39,6 +41,14 @@ public final class HeldLock implements AutoCloseable {
                                 .ifPresentOrElse(future::completeExceptionally, () -> future.complete(null)),
                         completer::execute);
         return future;
+    }
+
+    /** Runs a task and then releases the lock. A failure of the task takes precedence over one of the release. */
+    <T> CompletableFuture<T> releaseAfter(Function<Grant, ? extends CompletionStage<T>> task) {
+        CompletableFuture<T> done = CompletableFuture.completedFuture(grant).thenCompose(task);
+        CompletableFuture<Void> released =
+                done.handle((value, failure) -> releaseAsync()).thenCompose(release -> release);
+        return done.thenCombine(released, (value, none) -> value);
     }
 
     /**

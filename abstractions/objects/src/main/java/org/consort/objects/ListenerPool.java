@@ -36,6 +36,8 @@ final class ListenerPool {
     static final ListenerPool LOSSES = new ListenerPool("consort-objects-loss", MAX_THREADS);
     /** Sends the requests of asynchronous calls. It runs no listeners, because listeners may wait for those calls. */
     static final ListenerPool REQUESTS = new ListenerPool("consort-objects-request", THREADS);
+    /** Sends the writes that wait for their row. Each row takes a thread, which {@link #REQUESTS} must not wait for. */
+    static final ListenerPool ROW_WRITERS = new ListenerPool("consort-objects-row-writer", THREADS);
     /** Wakes the threads that wait for a read, which must not depend on the application's callbacks. */
     static final ListenerPool READERS = new ListenerPool("consort-objects-reader", THREADS);
     /** Completes the futures of asynchronous calls, and so runs their stages. */

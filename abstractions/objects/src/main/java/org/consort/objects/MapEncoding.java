@@ -96,13 +96,6 @@ final class MapEncoding<K, V> {
         return requireNonNull(updated(Table.bytes(stored), value(stored), old -> value));
     }
 
-    /** Returns false if {@link #replaced} does not depend on the stored value. */
-    boolean mayHaveUnknownParts() {
-        return values instanceof BuiltInCodec<V> builtIn
-                && builtIn.hasHeader()
-                && !Number.class.isAssignableFrom(builtIn.type());
-    }
-
     V decode(byte[] bytes) {
         return requireNonNull(values.decode(bytes), "the codec has decoded a value as null");
     }

@@ -8,9 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.consort.database.Comparison;
 import org.consort.database.Comparison.Operator;
 import org.consort.database.Key;
@@ -109,26 +111,42 @@ record MapWrites<K, V>(Table table, MapEncoding<K, V> encoding, Optional<Duratio
         return submit(key, writeIf(isAbsent, key, Optional.of(value)), value.length, this::previous);
     }
 
-    CompletableFuture<Optional<V>> replaceAsync(Key key, byte[] value) {
-        if (!encoding.mayHaveUnknownParts()) {
-            Comparison isPresent = Comparison.of(table.name(), key).version(Operator.GREATER, 0);
-            return submit(key, writeIf(isPresent, key, Optional.of(value)), value.length, this::previous);
+    /** The new bytes depend on the stored ones, so each attempt assumes that this node's replica is current. */
+    CompletableFuture<Optional<V>> replaceAsync(Key key, byte[] bytes) {
+        // The codec of byte arrays returns the caller's array, which may change.
+        byte[] value = bytes.clone();
+        AtomicLong assumedRevision = new AtomicLong();
+        UnaryOperator<WriteBatch.Write> prepare = onlyRead -> {
+            Optional<Row> assumed = table.get(key, Deadline.forRequest());
+            Optional<byte[]> next = assumed.flatMap(row -> tryReplaced(row, value));
+            assumedRevision.set(next.isEmpty() ? 0 : assumed.orElseThrow().revision());
+            Comparison isCurrent = Comparison.of(table.name(), key).revision(Operator.EQUAL, assumedRevision.get());
+            return next.isEmpty()
+                    ? onlyRead
+                    : new WriteBatch.Write(key, writeIf(isCurrent, key, next), length(next)).fencedBy(onlyRead.fence());
+        };
+        return submit(key, get(key), value.length, prepare, seen -> {
+            if (seen.isEmpty() || seen.get().revision() == assumedRevision.get()) {
+                return previous(seen);
+            }
+            return new WriteResult.Undecided<>(row -> {
+                Optional<Row> replaced = replace(row, encoding.decode(value));
+                return () -> replaced.map(encoding::value);
+            });
+        });
+    }
+
+    /** Returns empty if the codec fails, which counts only if the row is current: {@link #replace} finds that out. */
+    private Optional<byte[]> tryReplaced(Row row, byte[] value) {
+        try {
+            return Optional.of(encoding.replaced(row, encoding.decode(value)));
+        } catch (RuntimeException e) {
+            return Optional.empty();
         }
-        return submit(
-                key,
-                get(key),
-                value.length,
-                seen -> seen.isEmpty()
-                        ? new WriteResult.Known<>(Optional::empty)
-                        : new WriteResult.Undecided<>(row -> {
-                            Optional<Row> replaced = replace(row, encoding.decode(value));
-                            return () -> replaced.map(encoding::value);
-                        }));
     }
 
     /** See {@link #writeIfValue}. */
     CompletableFuture<Boolean> writeIfValueAsync(Key key, byte[] value, Optional<byte[]> next) {
-        // The codec of byte arrays returns the caller's array, which may change.
         byte[] expected = value.clone();
         Comparison isSame = Comparison.of(table.name(), key).value(Operator.EQUAL, expected);
         Predicate<Row> isEquivalent =
@@ -163,10 +181,22 @@ record MapWrites<K, V>(Table table, MapEncoding<K, V> encoding, Optional<Duratio
 
     private <T> CompletableFuture<T> submit(
             Key key, Transaction.Builder steps, int bytes, Function<Optional<Row>, WriteResult<T>> result) {
+        return submit(key, steps, bytes, UnaryOperator.identity(), result);
+    }
+
+    private <T> CompletableFuture<T> submit(
+            Key key,
+            Transaction.Builder steps,
+            int bytes,
+            UnaryOperator<WriteBatch.Write> prepare,
+            Function<Optional<Row>, WriteResult<T>> result) {
         BulkUpdate.sendPending(table);
+        UnaryOperator<WriteBatch.Write> checked = write -> {
+            encoding.checkKeyType(key);
+            return prepare.apply(write);
+        };
         return table.session()
                 .asyncWrites()
-                .submitTentative(
-                        table, new WriteBatch.Write(key, steps, bytes), () -> encoding.checkKeyType(key), result);
+                .submitTentative(table, new WriteBatch.Write(key, steps, bytes), checked, result);
     }
 }

@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -117,6 +119,21 @@ class AsyncCallsTest {
     }
 
     @Test
+    void replacements_from_several_members_each_return_another_previous_value() {
+        var other = DistributedMap.of(consort.start("b"), "m", String.class, Integer.class);
+        map.put("k", 0);
+
+        var replaced = IntStream.rangeClosed(1, 100)
+                .mapToObj(i -> (i % 2 == 0 ? map : other).replaceAsync("k", i))
+                .toList();
+
+        Set<Integer> seen = new HashSet<>();
+        replaced.forEach(previous -> seen.add(previous.join().orElseThrow()));
+        seen.add(map.get("k"));
+        assertEquals(101, seen.size());
+    }
+
+    @Test
     void value_that_cannot_be_decoded_fails_only_its_own_call() {
         DistributedMap.of(group, "m", String.class, String.class).put("text", "tea");
         var narrow = DistributedMap.of(group, "m", String.class, Narrow.class);
@@ -125,12 +142,16 @@ class AsyncCallsTest {
                 map.getAsync("text"), map.replaceAsync("text", 1, 2), narrow.replaceAsync("text", new Narrow(1)))) {
             assertInstanceOf(IllegalArgumentException.class, failure(call));
         }
+        assertInstanceOf(IllegalArgumentException.class, failure(map.replaceAsync("text", 1)));
+        assertEquals(
+                "tea", DistributedMap.of(group, "m", String.class, String.class).get("text"));
         assertEquals(Optional.empty(), map.putIfAbsentAsync("number", 1).join());
     }
 
     @Test
     void conditional_writes_share_entries_of_the_log() {
         IntStream.range(0, 5_000).forEach(i -> map.putIfAbsentAsync("k" + i, i));
+        IntStream.range(0, 5_000).forEach(i -> map.replaceAsync("k" + i, -i));
 
         assertEquals(5_000, map.sizeAsync().join());
         Database database = group.get(Database.class);

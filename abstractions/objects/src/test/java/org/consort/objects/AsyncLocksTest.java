@@ -115,6 +115,41 @@ class AsyncLocksTest {
     }
 
     @Test
+    void lock_of_a_task_is_released_whatever_happens_to_the_task_and_its_futures() {
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> abandoned;
+        try (HeldLock unused = lock.lockAsync().join()) {
+            abandoned = lock.withLockAsync(grant -> work);
+            abandoned.thenApply(String::length).cancel(false);
+            lock.withLockAsync(grant -> new CompletableFuture<>()).cancel(false);
+        }
+        CompletableFuture<Object> throwing = lock.withLockAsync(grant -> {
+            throw new ArithmeticException();
+        });
+        Caller.awaitLocks(group, 2);
+        assertFalse(abandoned.isDone() || throwing.isDone());
+
+        work.complete("done");
+
+        assertEquals("done", abandoned.join());
+        assertInstanceOf(ArithmeticException.class, failure(throwing));
+        assertEquals(List.of(), group.get(Database.class).locks().join());
+    }
+
+    @Test
+    void requests_with_and_without_a_timeout_are_served_in_the_order_of_their_calls() {
+        HeldLock first = lock.lockAsync().join();
+        CompletableFuture<Optional<HeldLock>> timed = lock.tryLockAsync(Duration.ofMinutes(1));
+        CompletableFuture<Boolean> later =
+                lock.withLockAsync(grant -> CompletableFuture.completedFuture(timed.isDone()));
+
+        first.close();
+        timed.join().orElseThrow().close();
+
+        assertTrue(later.join());
+    }
+
+    @Test
     void waiting_requests_fail_when_their_node_stops() {
         Group other = consort.start("b");
         try (HeldLock unused = lock.lockAsync().join()) {

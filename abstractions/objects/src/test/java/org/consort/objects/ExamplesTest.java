@@ -163,10 +163,8 @@ class ExamplesTest {
     void event_loop() {
         var balances = DistributedMap.of(group, "balances", String.class, Long.class);
         var deposit = DistributedLock.of(group, "account-7")
-                .lockAsync()
-                .thenCompose(held -> balances.getAsync("7")
-                        .thenCompose(old -> balances.fencedBy(held.grant()).putAsync("7", old.orElse(0L) + 100))
-                        .whenComplete((old, failure) -> held.releaseAsync()));
+                .withLockAsync(grant -> balances.getAsync("7")
+                        .thenCompose(old -> balances.fencedBy(grant).putAsync("7", old.orElse(0L) + 100)));
         deposit.join();
         assertEquals(100, balances.get("7"));
     }
