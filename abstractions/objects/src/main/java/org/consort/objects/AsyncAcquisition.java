@@ -9,6 +9,7 @@ import org.consort.Outcome;
 import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
+import org.consort.spi.Blocking;
 import org.consort.spi.CallbackFuture;
 
 /**
@@ -84,7 +85,7 @@ final class AsyncAcquisition<T> {
                                 if (answer.isCancelled()) {
                                     request(waits);
                                 } else {
-                                    failOnException(() -> answered(answer.join(), request, waits));
+                                    failOnException(() -> answered(Blocking.join(answer), request, waits));
                                 }
                             },
                             ListenerPool.REQUESTS::execute);
