@@ -1,9 +1,7 @@
 package org.consort.objects;
 
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -65,13 +63,9 @@ final class AsyncReads {
         }
         Optional<Throwable> failure = tryAwaitReplica();
         room.leave(reads.size());
-        Map<ListenerPool, List<Runnable>> completions = new HashMap<>();
-        for (Pending<?> pending : reads) {
-            completions
-                    .computeIfAbsent(pending.completer(), pool -> new ArrayList<>())
-                    .add(() -> pending.complete(failure));
-        }
-        completions.forEach(ListenerPool::executeAll);
+        ListenerPool.Batch completions = new ListenerPool.Batch();
+        reads.forEach(pending -> completions.add(pending.completer(), () -> pending.complete(failure)));
+        completions.execute();
     }
 
     private Optional<Throwable> tryAwaitReplica() {

@@ -1,7 +1,6 @@
 package org.consort.objects;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -149,22 +148,18 @@ final class AsyncWrites {
     /**
      * Queues a write that returns one row. If the queues are full, waits for room as all calls of the group do.
      *
-     * @param check runs before the write is sent. It may block, and the write fails if it throws
      * @param result converts the returned row. It may run application code
      */
-    <T> CompletableFuture<T> submit(
-            Table table, WriteBatch.Write write, Runnable check, Function<Optional<Row>, T> result) {
-        UnaryOperator<WriteBatch.Write> prepare = same -> {
-            check.run();
-            return same;
-        };
-        return submitTentative(table, write, prepare, row -> new WriteResult.Known<>(() -> result.apply(row)));
+    <T> CompletableFuture<T> submit(Table table, WriteBatch.Write write, Function<Optional<Row>, T> result) {
+        return submitTentative(
+                table, write, UnaryOperator.identity(), row -> new WriteResult.Known<>(() -> result.apply(row)));
     }
 
     /**
      * Like {@link #submit}, for a write that the returned row may show to be undecided.
      *
-     * @param prepare runs before each attempt, as a check does, and returns the write to send
+     * @param prepare runs before each attempt, and returns the write to send. It may block, and the write fails if it
+     *     throws
      */
     <T> CompletableFuture<T> submitTentative(
             Table table,
@@ -388,7 +383,7 @@ final class AsyncWrites {
      * that may wait for a later write.
      */
     private void complete(Deque<Pending<?>> sent, boolean isRowQueue, List<Outcome<Optional<Row>>> outcomes) {
-        Map<ListenerPool, List<Runnable>> completions = new HashMap<>();
+        ListenerPool.Batch completions = new ListenerPool.Batch();
         int bytes = 0;
         for (Outcome<Optional<Row>> outcome : outcomes) {
             Pending<?> pending = sent.removeFirst();
@@ -398,13 +393,11 @@ final class AsyncWrites {
                 continue;
             }
             bytes += pending.bytes();
-            completions
-                    .computeIfAbsent(pending.completer(), pool -> new ArrayList<>())
-                    .add(completion.get());
+            completions.add(pending.completer(), completion.get());
             pending.settled().complete(null);
         }
         room.release(bytes);
-        completions.forEach(ListenerPool::executeAll);
+        completions.execute();
     }
 
     private void fail(Pending<?> pending, Throwable failure) {

@@ -189,7 +189,7 @@ public final class DistributedCounter {
     private <T> CompletableFuture<T> writeAsync(Transaction.Builder steps, LongFunction<T> result) {
         return table.session()
                 .asyncWrites()
-                .submit(table, new WriteBatch.Write(key, steps, Long.BYTES), () -> {}, row -> result.apply(value(row)));
+                .submit(table, new WriteBatch.Write(key, steps, Long.BYTES), row -> result.apply(value(row)));
     }
 
     /** Sets the value if the current value equals {@code expected}. Returns true if the value was set. */

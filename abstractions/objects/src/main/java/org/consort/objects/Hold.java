@@ -186,9 +186,9 @@ final class Hold {
         CompletableFuture<?> written = written();
         if (written.isDone() || ThreadRole.mayWait()) {
             Blocking.join(written);
-            releaseNow();
+            session.lease().awaitRelease(sendRelease());
         } else {
-            written.thenRunAsync(this::releaseNow, ListenerPool.REQUESTS::execute);
+            var unused = releaseAsync();
         }
     }
 
@@ -197,10 +197,6 @@ final class Hold {
         CompletableFuture<?> written = written();
         Executor sender = written.isDone() ? Runnable::run : ListenerPool.REQUESTS::execute;
         return written.thenComposeAsync(done -> session.lease().withinLease(sendRelease()), sender);
-    }
-
-    private void releaseNow() {
-        session.lease().awaitRelease(sendRelease());
     }
 
     private CompletableFuture<Void> sendRelease() {

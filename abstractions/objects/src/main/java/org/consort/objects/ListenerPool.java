@@ -1,6 +1,9 @@
 package org.consort.objects;
 
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
@@ -61,6 +64,20 @@ final class ListenerPool {
     private final AtomicLong ended = new AtomicLong();
     private final AtomicBoolean isWatching = new AtomicBoolean();
     private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    /** Tasks that reach each of their pools at once, and so wake few threads. Not thread-safe. */
+    static final class Batch {
+
+        private final Map<ListenerPool, List<Runnable>> byPool = new HashMap<>();
+
+        void add(ListenerPool pool, Runnable task) {
+            byPool.computeIfAbsent(pool, same -> new ArrayList<>()).add(task);
+        }
+
+        void execute() {
+            byPool.forEach(ListenerPool::executeAll);
+        }
+    }
 
     private ListenerPool(String name, int usualThreads) {
         this(

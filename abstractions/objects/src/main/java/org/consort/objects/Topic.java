@@ -90,7 +90,7 @@ public final class Topic<T> {
         byte[] bytes = encode(message);
         return table.session()
                 .asyncWrites()
-                .<Void>submit(table, new WriteBatch.Write(key, steps(bytes), bytes.length), () -> {}, row -> null);
+                .<Void>submit(table, new WriteBatch.Write(key, steps(bytes), bytes.length), row -> null);
     }
 
     private byte[] encode(T message) {

@@ -3,7 +3,6 @@ package org.consort.objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -140,9 +138,9 @@ class AsyncCallsTest {
 
         for (var call : List.of(
                 map.getAsync("text"), map.replaceAsync("text", 1, 2), narrow.replaceAsync("text", new Narrow(1)))) {
-            assertInstanceOf(IllegalArgumentException.class, failure(call));
+            assertInstanceOf(IllegalArgumentException.class, Caller.failureOf(call));
         }
-        assertInstanceOf(IllegalArgumentException.class, failure(map.replaceAsync("text", 1)));
+        assertInstanceOf(IllegalArgumentException.class, Caller.failureOf(map.replaceAsync("text", 1)));
         assertEquals(
                 "tea", DistributedMap.of(group, "m", String.class, String.class).get("text"));
         assertEquals(Optional.empty(), map.putIfAbsentAsync("number", 1).join());
@@ -219,7 +217,7 @@ class AsyncCallsTest {
                 .toList();
         assertEquals(
                 Outcome.Reason.BUSY,
-                assertInstanceOf(NotExecutedException.class, failure(cutOff.getAsync("k")))
+                assertInstanceOf(NotExecutedException.class, Caller.failureOf(cutOff.getAsync("k")))
                         .reason());
         assertEquals(Optional.of(1), cutOff.local().getAsync("k").join());
         consort.heal();
@@ -243,9 +241,5 @@ class AsyncCallsTest {
                 List.of("ADDED k 0 1", "UPDATED k 1 2", "REMOVED k 2 0", "ADDED brief 0 3", "EXPIRED brief 3 0")) {
             assertEquals(change, Caller.next(seen));
         }
-    }
-
-    private static Throwable failure(CompletableFuture<?> future) {
-        return assertThrows(CompletionException.class, future::join).getCause();
     }
 }

@@ -3,14 +3,12 @@ package org.consort.objects;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.consort.Group;
@@ -110,8 +108,9 @@ class AsyncLocksTest {
         Caller.awaitAt(group, () -> !lost.grant().isValid());
 
         assertInstanceOf(
-                RejectedException.class, failure(map.fencedBy(lost.grant()).replaceAsync("k", 1, 2)));
-        assertInstanceOf(LockLostException.class, failure(lost.releaseAsync()));
+                RejectedException.class,
+                Caller.failureOf(map.fencedBy(lost.grant()).replaceAsync("k", 1, 2)));
+        assertInstanceOf(LockLostException.class, Caller.failureOf(lost.releaseAsync()));
     }
 
     @Test
@@ -132,7 +131,7 @@ class AsyncLocksTest {
         work.complete("done");
 
         assertEquals("done", abandoned.join());
-        assertInstanceOf(ArithmeticException.class, failure(throwing));
+        assertInstanceOf(ArithmeticException.class, Caller.failureOf(throwing));
         assertEquals(List.of(), group.get(Database.class).locks().join());
     }
 
@@ -158,11 +157,7 @@ class AsyncLocksTest {
 
             consort.stop("b");
 
-            assertInstanceOf(NotExecutedException.class, failure(waiting));
+            assertInstanceOf(NotExecutedException.class, Caller.failureOf(waiting));
         }
-    }
-
-    private static Throwable failure(CompletableFuture<?> future) {
-        return assertThrows(CompletionException.class, future::join).getCause();
     }
 }

@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -64,12 +63,18 @@ class AsyncWritesTest {
         Key key = Key.of("first");
         var write = new WriteBatch.Write(
                 key, Transaction.builder().get(table.name(), key).delete(table.name(), key), 0);
-        table.session().asyncWrites().submit(table, write, gate::join, row -> row);
+        submitAfter(gate, table, write);
         return gate;
     }
 
-    private static Throwable failure(CompletableFuture<?> future) {
-        return assertThrows(CompletionException.class, future::join).getCause();
+    private static void submitAfter(CompletableFuture<?> gate, Table table, WriteBatch.Write write) {
+        table.session()
+                .asyncWrites()
+                .submitTentative(
+                        table,
+                        write,
+                        same -> gate.thenApply(open -> same).join(),
+                        row -> new WriteResult.Known<>(() -> row));
     }
 
     @Test
@@ -168,7 +173,7 @@ class AsyncWritesTest {
         gate.complete(null);
 
         assertTrue(Outcome.of(fenced).join().isRejected(DatabaseError.STALE_TOKEN));
-        assertInstanceOf(IllegalArgumentException.class, failure(otherKey));
+        assertInstanceOf(IllegalArgumentException.class, Caller.failureOf(otherKey));
         expiring.join();
         Caller.awaitRows(group, "map.m", 1);
         assertEquals(Map.of("kept", 0), map);
@@ -330,7 +335,7 @@ class AsyncWritesTest {
 
         assertEquals(
                 Outcome.Reason.BUSY,
-                assertInstanceOf(NotExecutedException.class, failure(inCallback.get(0)))
+                assertInstanceOf(NotExecutedException.class, Caller.failureOf(inCallback.get(0)))
                         .reason());
         assertFalse(waiter.result().isDone());
         gate.complete(null);
@@ -351,7 +356,7 @@ class AsyncWritesTest {
         assertEquals(100, MessageBatch.send(table, messages).size());
         assertEquals(before + 100, database.statistics().number("database.history.writes"));
 
-        table.session().asyncWrites().submit(table, first, gate::join, row -> row);
+        submitAfter(gate, table, first);
         Topic<byte[]> topic = Topic.of(group, "t", byte[].class);
         IntStream.range(0, 2 * AsyncWrites.REPEATS_LIMIT).forEach(i -> topic.publishAsync(new byte[1]));
         byte[] large = new byte[AsyncWrites.LIMIT_BYTES / 16];
@@ -374,6 +379,6 @@ class AsyncWritesTest {
         consort.kill("a");
 
         Stream.of(waiting, map.putAsync("k", 2))
-                .forEach(future -> assertInstanceOf(ConsortException.class, failure(future)));
+                .forEach(future -> assertInstanceOf(ConsortException.class, Caller.failureOf(future)));
     }
 }

@@ -83,6 +83,10 @@ record Caller<T>(Thread thread, CompletableFuture<T> result) {
         return next;
     }
 
+    static Throwable failureOf(CompletableFuture<?> future) {
+        return assertThrows(CompletionException.class, future::join).getCause();
+    }
+
     T join() {
         return Blocking.join(result.copy().orTimeout(60, TimeUnit.SECONDS));
     }
