@@ -18,7 +18,7 @@ public record RowEvent(Key key, Kind kind, Optional<Row> row, Optional<Row> prev
         PUT,
         /** The row was deleted. */
         DELETED,
-        /** The row was deleted because its time to live or its lease has expired. */
+        /** The database has deleted the row: its time to live, lease or member has ended, or it was evicted. */
         EXPIRED
     }
 }

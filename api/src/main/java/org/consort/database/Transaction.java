@@ -318,6 +318,38 @@ public final class Transaction {
             return add(new TransactionStep.Requeue(table, checked(key)));
         }
 
+        /**
+         * Makes a row that a previous step has written <em>ephemeral</em>: it expires when this member leaves the view.
+         * {@code update} and {@code add} keep it so, at any member, while {@code put} makes it an ordinary row. This
+         * step and the next two need level 2 of the database.
+         */
+        @Provisional
+        public Builder makeEphemeral(String table, Key key) {
+            return add(new TransactionStep.MakeEphemeral(table, checked(key)));
+        }
+
+        /** Deletes a row if it is an {@linkplain #makeEphemeral ephemeral} row of this member. */
+        @Provisional
+        public Builder deleteEphemeral(String table, Key key) {
+            return add(new TransactionStep.DeleteEphemeral(table, checked(key)));
+        }
+
+        /**
+         * Makes a row that a previous step has written <em>evictable</em>. Such rows expire, the least recently written
+         * first, when their table exceeds its quota, or the database is three quarters full. A transaction never evicts
+         * the rows that it writes. {@code update} and {@code add} keep a row evictable, while {@code put} makes it an
+         * ordinary row.
+         *
+         * @param maxRows how many evictable rows the table may have after this transaction; at least 1
+         */
+        @Provisional
+        public Builder makeEvictable(String table, Key key, int maxRows) {
+            if (maxRows < 1) {
+                throw new IllegalArgumentException("invalid maximum of " + maxRows + " rows: use at least 1");
+            }
+            return add(new TransactionStep.MakeEvictable(table, checked(key), maxRows));
+        }
+
         /** Reads a row as it is after the previous steps. The row is returned in {@link CommitResult#rows}. */
         public Builder get(String table, Key key) {
             return add(new TransactionStep.Get(table, checked(key)));

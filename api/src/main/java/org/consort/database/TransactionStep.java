@@ -107,6 +107,15 @@ public sealed interface TransactionStep {
     /** A step that frees a claimed row of a queue, so that the row can be claimed again. */
     record Requeue(String table, Key key) implements OnTable {}
 
+    /** Makes a row that the transaction has written end with the sending member. */
+    record MakeEphemeral(String table, Key key) implements OnTable {}
+
+    /** Deletes a row if it is an ephemeral row of the sending member. */
+    record DeleteEphemeral(String table, Key key) implements OnTable {}
+
+    /** Lets the database evict a row that the transaction has written, and limits the table's evictable rows. */
+    record MakeEvictable(String table, Key key, int maxRows) implements OnTable {}
+
     /** Reads a row, as it is after the previous steps. */
     record Get(String table, Key key) implements OnTable {}
 

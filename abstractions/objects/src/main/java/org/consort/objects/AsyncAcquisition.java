@@ -10,7 +10,6 @@ import org.consort.database.DatabaseError;
 import org.consort.database.Key;
 import org.consort.database.LockHandle;
 import org.consort.spi.Blocking;
-import org.consort.spi.CallbackFuture;
 
 /**
  * Acquires a lock as {@link Grant#acquire} does, but occupies no thread while it waits. Its steps run one after the
@@ -25,7 +24,7 @@ final class AsyncAcquisition<T> {
     private final Key lock;
     private final Deadline deadline;
     private final Function<Optional<Grant>, T> result;
-    private final CompletableFuture<T> future = new CallbackFuture<>();
+    private final CompletableFuture<T> future = new ResourceFuture<>();
     private final ListenerPool completer = ListenerPool.completions();
     private final CompletableFuture<Void> admitted = new CompletableFuture<>();
 

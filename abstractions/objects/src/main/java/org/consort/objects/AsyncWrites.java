@@ -20,10 +20,13 @@ import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
+import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.RejectedException;
 import org.consort.database.Key;
+import org.consort.database.KeyRange;
 import org.consort.database.Row;
+import org.consort.spi.Blocking;
 import org.consort.spi.CallbackFuture;
 import org.consort.spi.ThreadRole;
 
@@ -52,6 +55,9 @@ final class AsyncWrites {
     static final int REPEATS_LIMIT = 256;
 
     private static final CompletableFuture<Void> SETTLED = CompletableFuture.completedFuture(null);
+
+    /** The key of a write that clears its table. No row has it. */
+    private static final Key ALL_ROWS = Key.of(new byte[0]);
 
     private final Semaphore room = new Semaphore(LIMIT_BYTES);
     private final AtomicInteger repeats = new AtomicInteger();
@@ -93,6 +99,10 @@ final class AsyncWrites {
 
         boolean isMessage() {
             return table.name().equals(Topic.TABLE);
+        }
+
+        boolean isClear() {
+            return write.key().length() == 0;
         }
 
         QueueId rowQueue() {
@@ -181,6 +191,21 @@ final class AsyncWrites {
                         table.opened().spi().waitForRoom(() -> attempt.get().orElseGet(AsyncWrites::busy)));
     }
 
+    /** Queues the deletion of all rows of a table. It takes several transactions, so its preparation does the work. */
+    CompletableFuture<Void> clear(Table table) {
+        // Earlier writes may have moved to the queues of their rows.
+        CompletableFuture<Void> earlier = Table.written(() -> settled(table.name()));
+        UnaryOperator<WriteBatch.Write> deleteAll = write -> {
+            Blocking.join(earlier);
+            table.session().catchUp();
+            WriteBatch.deleteAll(table.fencedOnlyBy(write.fence()), new RowPages(table, KeyRange.all()));
+            return write;
+        };
+        WriteBatch.Write write = new WriteBatch.Write(ALL_ROWS, List.of(), 0, Fence.NONE);
+        return submitTentative(table, write, deleteAll, none -> new WriteResult.Known<>(() -> true))
+                .thenAccept(cleared -> {});
+    }
+
     private static <T> CompletableFuture<T> busy() {
         return CallbackFuture.failed(
                 new NotExecutedException(Outcome.Reason.BUSY, "this node has too many unfinished asynchronous writes"));
@@ -218,7 +243,12 @@ final class AsyncWrites {
 
     /** Returns a future that completes when the writes to a row that were queued so far have their outcomes. */
     CompletableFuture<Void> settled(String table, Key row) {
-        return unsettled.isEmpty() ? SETTLED : unsettled.getOrDefault(new QueueId(table, Optional.of(row)), SETTLED);
+        if (unsettled.isEmpty()) {
+            return SETTLED;
+        }
+        CompletableFuture<Void> writes = unsettled.getOrDefault(new QueueId(table, Optional.of(row)), SETTLED);
+        CompletableFuture<Void> clears = unsettled.get(new QueueId(table, Optional.of(ALL_ROWS)));
+        return clears == null ? writes : CompletableFuture.allOf(writes, clears);
     }
 
     /** Like {@link #settled(String, Key)}, for all rows of a table. */
@@ -274,6 +304,8 @@ final class AsyncWrites {
                 while (!writes.isEmpty()) {
                     if (writes.getFirst().isMessage()) {
                         sendMessages(writes);
+                    } else if (writes.getFirst().isClear()) {
+                        sendClear(writes.removeFirst());
                     } else {
                         sendBatch(writes, id.row().isPresent());
                     }
@@ -305,7 +337,7 @@ final class AsyncWrites {
     private void sendBatch(Deque<Pending<?>> writes, boolean isRowQueue) {
         WriteBatch batch = new WriteBatch(writes.getFirst().table());
         Deque<Pending<?>> sent = new ArrayDeque<>();
-        while (!writes.isEmpty()) {
+        while (!writes.isEmpty() && !writes.getFirst().isClear()) {
             if (!isRowQueue && tryAddToRowQueue(writes.getFirst())) {
                 writes.removeFirst();
                 continue;
@@ -344,6 +376,15 @@ final class AsyncWrites {
                     receiver -> receiver.accept(MessageBatch.send(
                             table, sent.stream().map(Pending::write).toList())));
             sent.descendingIterator().forEachRemaining(messages::addFirst);
+        }
+    }
+
+    private void sendClear(Pending<?> clear) {
+        if (prepareOrFail(clear).isPresent()) {
+            complete(
+                    new ArrayDeque<>(List.of(clear)),
+                    false,
+                    List.of(new Outcome.Done<>(Receipt.NONE, Optional.empty())));
         }
     }
 

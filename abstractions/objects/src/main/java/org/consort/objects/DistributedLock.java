@@ -18,6 +18,7 @@ import org.consort.Provisional;
 import org.consort.Registration;
 import org.consort.database.Key;
 import org.consort.database.LockRequest;
+import org.consort.spi.CallbackFuture;
 
 /**
  * A lock across all members of a group. While a thread holds it, the thread's writes to the group's objects take effect
@@ -105,10 +106,9 @@ public final class DistributedLock implements Lock {
 
     /**
      * Requests the lock for an owner that is not a thread, and waits for as long as it takes. The request is never
-     * reentrant, and occupies no thread. Cancelling the future, or letting it time out, withdraws the request. <b>Do
-     * neither to a derived future:</b> its stage would never run, so nothing would release the lock.
-     * {@link #withLockAsync} has no such trap. The {@linkplain org.consort.objects package} describes the threads and
-     * errors of asynchronous calls.
+     * reentrant, and occupies no thread. Cancelling the future or one that is derived from it, or letting either time
+     * out, withdraws the request. If the lock has been granted by then, the stages still run, so that they can release
+     * it. The {@linkplain org.consort.objects package} describes the threads and errors of asynchronous calls.
      */
     @Provisional
     public CompletableFuture<HeldLock> lockAsync() {
@@ -133,8 +133,11 @@ public final class DistributedLock implements Lock {
     public <T> CompletableFuture<T> withLockAsync(Function<Grant, ? extends CompletionStage<T>> task) {
         requireNonNull(task, "task");
         CompletableFuture<HeldLock> request = lockAsync();
-        CompletableFuture<T> result =
-                request.thenCompose(held -> held.releaseAfter(task)).copy();
+        // An ordinary future, because the task's result needs no release.
+        CompletableFuture<T> result = new CallbackFuture<>();
+        request.thenCompose(held -> held.releaseAfter(task))
+                .handle((value, failure) ->
+                        failure == null ? result.complete(value) : result.completeExceptionally(failure));
         result.whenComplete((value, failure) -> request.cancel(false));
         return result;
     }

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentMap;
@@ -67,7 +68,6 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
 
     private final Table table;
     private final MapEncoding<K, V> encoding;
-    private final Optional<Duration> timeToLive;
     private final MapWrites<K, V> writes;
 
     /**
@@ -82,7 +82,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         /** Called when an entry was written or removed. The value is empty for a removal. */
         void changed(K key, Optional<V> value);
 
-        /** Called when an entry's time to live has passed. By default, this is reported as a removal. */
+        /**
+         * Called when an entry's time to live or member has ended, or it was evicted. By default, this is reported as a
+         * removal.
+         */
         default void expired(K key) {
             changed(key, Optional.empty());
         }
@@ -94,11 +97,10 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
         default void missed() {}
     }
 
-    private DistributedMap(Table table, MapEncoding<K, V> encoding, Optional<Duration> timeToLive) {
-        this.table = table;
-        this.encoding = encoding;
-        this.timeToLive = timeToLive;
-        this.writes = new MapWrites<>(table, encoding, timeToLive);
+    private DistributedMap(MapWrites<K, V> writes) {
+        this.table = writes.table();
+        this.encoding = writes.encoding();
+        this.writes = writes;
     }
 
     /** Returns the map of this name, with {@linkplain Codec#of(Class) built-in codecs}. */
@@ -117,7 +119,8 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
                     + "': use 1 to 60 characters (letters, digits, '.', '_' or '-')");
         }
         Table table = Table.of(group, "map." + name);
-        return new DistributedMap<>(table, new MapEncoding<>(table, keys, values), Optional.empty());
+        return new DistributedMap<>(
+                new MapWrites<>(table, new MapEncoding<>(table, keys, values), Optional.empty(), OptionalInt.empty()));
     }
 
     /**
@@ -133,7 +136,26 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
      *     {@link IllegalArgumentException}
      */
     public DistributedMap<K, V> withTimeToLive(Duration time) {
-        return new DistributedMap<>(table, encoding, Optional.of(time));
+        return new DistributedMap<>(new MapWrites<>(table, encoding, Optional.of(time), writes.maximumSize()));
+    }
+
+    /**
+     * Returns a view of this map for a cache. The group evicts the entries that were written through such a view, the
+     * least recently written first: when a write through this view makes them more than the given size, and whenever
+     * the map or the database needs their memory. Listeners see an eviction as an expiry.
+     *
+     * <p>Other entries are neither counted nor evicted. As with {@linkplain #withTimeToLive a time to live},
+     * {@code compute} and {@code merge} through another view keep an entry evictable, while {@code put} makes it
+     * permanent.
+     *
+     * @param size at least 1
+     */
+    @Provisional
+    public DistributedMap<K, V> withMaximumSize(int size) {
+        if (size < 1) {
+            throw new IllegalArgumentException("invalid maximum size " + size + ": use at least 1");
+        }
+        return new DistributedMap<>(new MapWrites<>(table, encoding, writes.timeToLive(), OptionalInt.of(size)));
     }
 
     /**
@@ -142,7 +164,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
      * for less than a round trip, but for as long as this member is paused or cut off, and forever once it has left.
      */
     public DistributedMap<K, V> local() {
-        return new DistributedMap<>(table.local(), encoding, timeToLive);
+        return new DistributedMap<>(writes.to(table.local()));
     }
 
     /**
@@ -150,7 +172,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
      * Use it for writes that the lock does not guard, such as a record of the failure.
      */
     public DistributedMap<K, V> unfenced() {
-        return new DistributedMap<>(table.unfenced(), encoding, timeToLive);
+        return new DistributedMap<>(writes.to(table.unfenced()));
     }
 
     /**
@@ -164,7 +186,7 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
             throw new IllegalArgumentException(
                     "the grant is from group '" + groupName + "': use a lock of the map's own group");
         }
-        return new DistributedMap<>(table.fencedBy(grant), encoding, timeToLive);
+        return new DistributedMap<>(writes.to(table.fencedBy(grant)));
     }
 
     /**
@@ -478,6 +500,31 @@ public final class DistributedMap<K, V> extends AbstractMap<K, V> implements Con
     @Provisional
     public CompletableFuture<Boolean> removeAsync(K key, V value) {
         return writes.writeIfValueAsync(encoding.key(key), encoding.bytes(value), Optional.empty());
+    }
+
+    /** The asynchronous form of {@link #clear}. This node's writes to the map take effect in order around it. */
+    @Provisional
+    public CompletableFuture<Void> clearAsync() {
+        BulkUpdate.sendPending(table);
+        return table.session().asyncWrites().clear(table);
+    }
+
+    /**
+     * Writes an entry that exists only while this node is a member of the group, for a registry or a list of who is
+     * online. This method does not block, and the write is ordered like that of {@link #putAsync}.
+     *
+     * @throws IllegalStateException if this view has a time to live or a maximum size
+     */
+    @Provisional
+    public EphemeralEntry putEphemeral(K key, V value) {
+        if (writes.timeToLive().isPresent() || writes.maximumSize().isPresent()) {
+            throw new IllegalStateException("an ephemeral entry lasts as long as its member:"
+                    + " write it through a view without a time to live or a maximum size");
+        }
+        Key row = encoding.key(key);
+        byte[] bytes = encoding.bytes(value);
+        BulkUpdate.sendPending(table);
+        return table.session().ephemeralEntries().put(table, row, bytes, () -> encoding.checkKeyType(row));
     }
 
     // Views

@@ -25,7 +25,7 @@ public final class MapChange<K, V> {
         UPDATED,
         /** A caller has removed the entry. */
         REMOVED,
-        /** The entry's time to live has passed. */
+        /** The group has removed the entry: its time to live or its member has ended, or it was evicted. */
         EXPIRED
     }
 

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,7 +25,12 @@ import org.consort.database.Transaction;
  * the row, and has its condition in a branch, so that it can share a transaction with others. Its result follows from
  * the row that it has read.
  */
-record MapWrites<K, V>(Table table, MapEncoding<K, V> encoding, Optional<Duration> timeToLive) {
+record MapWrites<K, V>(
+        Table table, MapEncoding<K, V> encoding, Optional<Duration> timeToLive, OptionalInt maximumSize) {
+
+    MapWrites<K, V> to(Table view) {
+        return new MapWrites<>(view, encoding, timeToLive, maximumSize);
+    }
 
     Transaction.Builder ifUnchanged(Key key, Optional<Row> row) {
         return Transaction.builder()
@@ -32,16 +38,22 @@ record MapWrites<K, V>(Table table, MapEncoding<K, V> encoding, Optional<Duratio
     }
 
     Transaction.Builder put(Transaction.Builder steps, Key key, byte[] value) {
-        return timeToLive.isPresent()
-                ? steps.put(table.name(), key, value, timeToLive.get())
-                : steps.put(table.name(), key, value);
+        return bounded(
+                timeToLive.isPresent()
+                        ? steps.put(table.name(), key, value, timeToLive.get())
+                        : steps.put(table.name(), key, value),
+                key);
     }
 
     /** Like {@link #put}, but keeps the row's time to live if this view has none. */
     Transaction.Builder update(Transaction.Builder steps, Key key, byte[] value) {
         return timeToLive.isEmpty()
-                ? steps.update(table.name(), key, Optional.of(value), OptionalLong.empty())
+                ? bounded(steps.update(table.name(), key, Optional.of(value), OptionalLong.empty()), key)
                 : put(steps, key, value);
+    }
+
+    private Transaction.Builder bounded(Transaction.Builder steps, Key key) {
+        return maximumSize.isPresent() ? steps.makeEvictable(table.name(), key, maximumSize.getAsInt()) : steps;
     }
 
     /** Writes a row if it is absent. Returns the row that has prevented that. */

@@ -48,6 +48,7 @@ final class Session {
     private final AsyncReads asyncReads = new AsyncReads(this::catchUp);
     private final AsyncReads localAsyncReads = new AsyncReads(this::awaitReplica);
     private final Room lockRoom = new Room("asynchronous lock requests");
+    private final EphemeralEntries ephemeralEntries = new EphemeralEntries();
     private final LockQueues lockQueues;
     private final ReadPoints<?> readPoints;
     private final OutageWarnings outageWarnings = new OutageWarnings(System.nanoTime());
@@ -112,6 +113,10 @@ final class Session {
 
     AsyncReads asyncReads(boolean isLocal) {
         return isLocal ? localAsyncReads : asyncReads;
+    }
+
+    EphemeralEntries ephemeralEntries() {
+        return ephemeralEntries;
     }
 
     Room lockRoom() {

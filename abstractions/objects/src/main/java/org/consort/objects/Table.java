@@ -58,6 +58,11 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
         return new Table(session, opened, name, true, given, followsThread);
     }
 
+    /** Returns a view whose asynchronous calls never wait for room. */
+    Table nonBlocking() {
+        return new Table(session, session.group(), name, isLocal, given, followsThread);
+    }
+
     Table unfenced() {
         return fencedOnlyBy(Fence.NONE);
     }
@@ -196,7 +201,7 @@ record Table(Session session, Group opened, String name, boolean isLocal, Fence 
      * Returns what a call must wait for, which is usually the given writes. A thread that has a turn waits only for its
      * own, because those of other threads may be waiting for that turn.
      */
-    private static CompletableFuture<Void> written(Supplier<CompletableFuture<Void>> writes) {
+    static CompletableFuture<Void> written(Supplier<CompletableFuture<Void>> writes) {
         return Turns.isHeld() ? UnfinishedWrites.ofThread().settled() : writes.get();
     }
 

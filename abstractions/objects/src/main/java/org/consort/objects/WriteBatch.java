@@ -45,6 +45,7 @@ final class WriteBatch {
     private final Set<Key> keys = new HashSet<>();
     private int steps;
     private int bytes;
+    private int maxWrites = Integer.MAX_VALUE;
 
     /**
      * The steps that write one row. The writes of a batch are all of one kind: each returns one row, or each is
@@ -88,8 +89,17 @@ final class WriteBatch {
             return count;
         }
 
+        /** Returns the maximum size of the map, if the write has one. */
+        private static int maxRows(List<TransactionStep> steps) {
+            TransactionStep last = steps.get(steps.size() - 1);
+            if (last instanceof TransactionStep.Branch branch) {
+                return maxRows(branch.then());
+            }
+            return last instanceof TransactionStep.MakeEvictable mark ? mark.maxRows() : Integer.MAX_VALUE;
+        }
+
         boolean isAddition() {
-            return steps.get(0) instanceof TransactionStep.Add;
+            return !steps.isEmpty() && steps.get(0) instanceof TransactionStep.Add;
         }
 
         int bytes() {
@@ -178,19 +188,23 @@ final class WriteBatch {
     /**
      * Adds a write, or returns false if the write needs another batch. An empty batch accepts any write. A batch writes
      * each row only once, because listeners would see only the last value. Additions are exempt from that rule, because
-     * counters have no listeners.
+     * counters have no listeners. A batch is no larger than a map's maximum size, because it can't evict its own rows.
      */
     boolean tryAdd(Write write) {
         boolean hasOtherFence =
                 writes.isEmpty() || !writes.get(writes.size() - 1).fence().equals(write.fence());
         int stepCount =
                 write.stepCount() + (hasOtherFence ? write.fence().grants().size() : 0);
-        boolean fits = steps + stepCount <= Transaction.MAX_STEPS && bytes + write.bytes() <= LIMIT_BYTES;
+        int limit = Math.min(maxWrites, Write.maxRows(write.steps()));
+        boolean fits = writes.size() < limit
+                && steps + stepCount <= Transaction.MAX_STEPS
+                && bytes + write.bytes() <= LIMIT_BYTES;
         if (!writes.isEmpty() && !(fits && (write.isAddition() || !keys.contains(write.key())))) {
             return false;
         }
         keys.add(write.key());
         writes.add(write);
+        maxWrites = limit;
         steps += stepCount;
         bytes += write.bytes();
         return true;

@@ -65,6 +65,22 @@ class AsyncCallsTest {
         compareWithLocalMap(seed, Narrow.class, Narrow::new);
     }
 
+    @Test
+    void unawaited_clear_keeps_its_place_among_writes_and_reads() {
+        for (int round = 0; round < 20; round++) {
+            for (int i = 0; i < 300; i++) {
+                map.putAsync("old" + i, round);
+            }
+            CompletableFuture<Void> cleared = map.clearAsync();
+            CompletableFuture<Optional<Integer>> read = map.getAsync("old299");
+            map.putAsync("new" + round, round);
+
+            assertEquals(List.of("new" + round), map.keysAsync().join());
+            assertEquals(Optional.empty(), read.join());
+            cleared.join();
+        }
+    }
+
     private <V> void compareWithLocalMap(long seed, Class<V> type, IntFunction<V> values) {
         Random random = new Random(seed);
         var shared = DistributedMap.of(group.nonBlocking(), type.getSimpleName(), String.class, type);

@@ -8,7 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.consort.Group;
@@ -92,6 +96,31 @@ class AsyncLocksTest {
             }
         }
         lock.lockAsync().join().close();
+        Caller.awaitLocks(group, 0);
+    }
+
+    @Test
+    void timeout_of_a_derived_future_withdraws_the_request() {
+        try (HeldLock unused = lock.lockAsync().join()) {
+            CompletableFuture<Void> work =
+                    lock.lockAsync().thenApply(held -> held).thenAccept(HeldLock::close);
+            Caller.awaitLocks(group, 2);
+
+            assertInstanceOf(TimeoutException.class, Caller.failureOf(work.orTimeout(0, TimeUnit.SECONDS)));
+
+            Caller.awaitLocks(group, 1);
+        }
+    }
+
+    @Test
+    void stage_that_is_cancelled_after_the_grant_still_gets_the_lock() throws InterruptedException {
+        BlockingQueue<Runnable> eventLoop = new LinkedBlockingQueue<>();
+        CompletableFuture<Void> work = lock.lockAsync().thenAcceptAsync(HeldLock::close, eventLoop::add);
+        Runnable stage = Caller.next(eventLoop);
+
+        assertTrue(work.cancel(false));
+        stage.run();
+
         Caller.awaitLocks(group, 0);
     }
 

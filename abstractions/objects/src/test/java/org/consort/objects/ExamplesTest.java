@@ -169,6 +169,24 @@ class ExamplesTest {
         assertEquals(100, balances.get("7"));
     }
 
+    @Test
+    void cache() {
+        var pages =
+                DistributedMap.of(group, "pages", String.class, String.class).withMaximumSize(10_000);
+        pages.put("/", "<h1>Tea</h1>");
+        assertEquals(1, pages.size());
+    }
+
+    @Test
+    void registry() {
+        var shops = DistributedMap.of(group, "shops", String.class, String.class);
+        EphemeralEntry entry = shops.putEphemeral(group.self().name(), "http://10.0.0.7:8080");
+        entry.written().join();
+        assertEquals(1, shops.size());
+        entry.close();
+        assertEquals(0, shops.size());
+    }
+
     private void sendInvoice() {
         output.add("sent");
     }

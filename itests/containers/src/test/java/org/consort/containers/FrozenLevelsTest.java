@@ -13,8 +13,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import org.consort.Group;
 import org.consort.Node;
+import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.RejectedException;
 import org.consort.database.Database;
@@ -25,18 +29,20 @@ import org.consort.database.LockHandle;
 import org.consort.database.LockRequest;
 import org.consort.database.Transaction;
 import org.consort.objects.DistributedCountDownLatch;
+import org.consort.objects.DistributedMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Reads a log with the entries and the state that level 1 of the database has added. Never change these files; see
- * {@link FrozenFilesTest}. The same data is once in the snapshot, and once in the entries after it.
+ * Reads a log with the entries and the state that levels 1 and 2 of the database have added. Never change these files;
+ * see {@link FrozenFilesTest}. The same data is once in the snapshot, and once in the entries after it.
  */
 @NeedsAddons
 class FrozenLevelsTest extends FrozenLogFixture {
 
     private static final Path LEVEL_0 = Path.of("src/test/resources/formats/0.1", LOG);
     private static final Path LEVEL_1 = Path.of("src/test/resources/levels/formats/database-1", LOG);
+    private static final Path LEVEL_2 = Path.of("src/test/resources/levels/formats/database-2", LOG);
     private static final List<String> PARTS = List.of("snapshot", "entries");
     private static final Key TEXT = Key.of("text");
     private static final Key NUMBER = Key.of("number");
@@ -75,6 +81,38 @@ class FrozenLevelsTest extends FrozenLogFixture {
     }
 
     @Test
+    void node_recovers_from_a_log_of_level_2() throws IOException {
+        copy(LEVEL_2, log());
+        try (Node node = start(data)) {
+            Group group = join(node);
+            for (String part : PARTS) {
+                var map = DistributedMap.of(group, part, String.class, Integer.class);
+                assertEquals(Map.of("permanent", 0, "older", 2, "newer", 3), map);
+                map.withMaximumSize(2).put("newest", 4);
+                assertEquals(Map.of("permanent", 0, "newer", 3, "newest", 4), map);
+            }
+        }
+    }
+
+    @Test
+    void group_of_level_1_refuses_ephemeral_and_evictable_entries_until_its_level_is_raised() throws IOException {
+        copy(LEVEL_1, log());
+        try (Node node = start(data)) {
+            Group group = join(node);
+            var map = DistributedMap.of(group, "m", String.class, Integer.class);
+            var refusal = assertThrows(
+                    NotExecutedException.class, () -> map.withMaximumSize(1).put("k", 1));
+            assertTrue(refusal.getMessage().contains("consort versions raise"), refusal.getMessage());
+            assertThrows(CompletionException.class, map.putEphemeral("k", 1).written()::join);
+
+            group.admin().raiseVersionLevels().join();
+
+            map.putEphemeral("k", 2).written().join();
+            assertEquals(Map.of("k", 2), map);
+        }
+    }
+
+    @Test
     void group_of_level_0_delays_no_lock_until_its_level_is_raised() throws IOException {
         copy(LEVEL_0, log());
         try (Node node = start(data)) {
@@ -94,18 +132,36 @@ class FrozenLevelsTest extends FrozenLogFixture {
     @Test
     @EnabledIfSystemProperty(named = "consort.freeze.database", matches = "1")
     void generate_the_frozen_log_of_level_1() throws IOException {
-        assertFalse(Files.exists(LEVEL_1));
+        freeze(LEVEL_1, FrozenLevelsTest::write);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "consort.freeze.database", matches = "2")
+    void generate_the_frozen_log_of_level_2() throws IOException {
+        freeze(LEVEL_2, (group, part) -> {
+            var map = DistributedMap.of(group, part, String.class, Integer.class);
+            map.put("permanent", 0);
+            map.withMaximumSize(2).put("evicted", 1);
+            map.withMaximumSize(2).put("older", 2);
+            map.withMaximumSize(2).put("newer", 3);
+            map.putEphemeral("closed", 4).close();
+            map.putEphemeral("ends with its member", 5).written().join();
+        });
+    }
+
+    private void freeze(Path frozen, BiConsumer<Group, String> write) throws IOException {
+        assertFalse(Files.exists(frozen));
         Files.createDirectories(log());
         try (Node node = start(data.resolve("first"));
                 OutputStream backup = Files.newOutputStream(log().resolve("backup"))) {
             Group group = join(node);
-            write(group, "snapshot");
+            write.accept(group, "snapshot");
             group.admin().backup(backup).join();
         }
         try (Node node = start(data)) {
-            write(join(node), "entries");
+            write.accept(join(node), "entries");
         }
-        copy(log(), LEVEL_1);
+        copy(log(), frozen);
     }
 
     private static void write(Group group, String part) {

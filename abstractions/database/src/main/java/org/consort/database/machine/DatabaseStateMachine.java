@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -150,6 +151,9 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
             state.store().readLimits(in);
             kind = in.getByte();
         }
+        if (kind == RequestCodec.MARKED_ROWS) {
+            kind = in.getByte();
+        }
         return switch (kind) {
             case RequestCodec.PUT_ONE -> put(entry, in, false);
             case RequestCodec.PUT_IF -> put(entry, in, true);
@@ -191,10 +195,11 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
                     table, key, "it has revision " + (row == null ? 0 : row.revision) + ", not " + expected);
         }
         state.locks().checkWrite(table, key, Optional.empty());
-        table.checkQuota(RowStore.bytes(key, value) - (row == null ? 0 : row.bytes()));
-        long growth = RowStore.heapBytes(key, value) - (row == null ? 0 : row.heapBytes());
+        table.checkQuota(RowStore.bytes(key, value) - Table.bytesFreedBy(row));
+        long growth = RowStore.heapBytes(key, value) - Table.heapBytesFreedBy(row);
         state.store().checkRoom(growth, table.hasReserveFor(growth));
         state.store().put(table, versions, key, new RowStore.Draft(value, revision(entry), entry.sender()));
+        state.store().evict(Map.of(), revision(entry));
         return published(entry);
     }
 
@@ -582,7 +587,7 @@ final class DatabaseStateMachine extends ModelStateMachine<DatabaseState> {
         } else {
             lose(lost, new Receipt(epoch, view.index()));
         }
-        if (state.store().requeueAbandoned(view, state.revisionAt(view.index()))) {
+        if (state.store().removeDeparted(view, state.revisionAt(view.index()))) {
             registry.watchers().wake(this);
         }
         outages.viewChanged(view, state);

@@ -12,8 +12,11 @@ final class Levels {
     /** An addition tells text from numbers; see {@link Addition}. */
     static final int TEXT_IN_ADDITIONS = 1;
 
+    /** Rows can be ephemeral or evictable. */
+    static final int MARKED_ROWS = 2;
+
     /** The level of this version. */
-    static final int LATEST = 1;
+    static final int LATEST = 2;
 
     private Levels() {}
 }

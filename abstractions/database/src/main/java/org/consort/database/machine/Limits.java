@@ -36,6 +36,9 @@ final class Limits {
      */
     static final int EXPIRED = 1 << 14;
 
+    /** Maximum number of rows that one write evicts; the others wait for the next write. */
+    static final int EVICTED = 1 << 16;
+
     /** The number of milliseconds by which one tick advances the log's time, the replicated clock for deadlines. */
     static final int TICK_MILLIS = 100;
 

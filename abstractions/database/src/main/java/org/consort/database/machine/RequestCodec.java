@@ -64,6 +64,9 @@ final class RequestCodec {
     /** A transaction whose additions also accept decimal text. */
     static final int TEXTUAL_TRANSACTION = 26;
 
+    /** Precedes a transaction that has steps for ephemeral or evictable rows, and so tells the host its level. */
+    static final int MARKED_ROWS = 27;
+
     /** This constant and the following ones encode the kind of a step in a transaction. */
     static final int IF_REVISION = 1;
 
@@ -82,6 +85,9 @@ final class RequestCodec {
     static final int ENQUEUE = 14;
     static final int CLAIM = 15;
     static final int REQUEUE = 16;
+    static final int MAKE_EPHEMERAL = 17;
+    static final int DELETE_EPHEMERAL = 18;
+    static final int MAKE_EVICTABLE = 19;
 
     private static final int LIMITS_BYTES = 1 + 2 * Long.BYTES;
 
@@ -93,6 +99,7 @@ final class RequestCodec {
         return switch (start < entry.limit() ? entry.get(start) : 0) {
             case LOCK_WITH_DELAY, FORFEIT, WAIVE_DELAYS -> Levels.LOCK_DELAYS;
             case TEXTUAL_TRANSACTION -> Levels.TEXT_IN_ADDITIONS;
+            case MARKED_ROWS -> Levels.MARKED_ROWS;
             default -> 0;
         };
     }
@@ -233,12 +240,29 @@ final class RequestCodec {
     }
 
     static ByteBuffer transaction(int kind, Transaction transaction, long clockMillis) {
-        return transaction(new ByteWriter(capacity(transaction)).putByte(kind), transaction, clockMillis);
+        return transaction(begin(kind, transaction), transaction, clockMillis);
     }
 
     static ByteBuffer sharedTransaction(int kind, long token, Transaction transaction, long clockMillis) {
-        return transaction(
-                new ByteWriter(capacity(transaction)).putByte(kind).putLong(token), transaction, clockMillis);
+        return transaction(begin(kind, transaction).putLong(token), transaction, clockMillis);
+    }
+
+    private static ByteWriter begin(int kind, Transaction transaction) {
+        ByteWriter out = new ByteWriter(capacity(transaction));
+        return (hasMarkedRows(transaction.steps()) ? out.putByte(MARKED_ROWS) : out).putByte(kind);
+    }
+
+    private static boolean hasMarkedRows(List<TransactionStep> steps) {
+        for (TransactionStep step : steps) {
+            if (step instanceof TransactionStep.MakeEphemeral
+                    || step instanceof TransactionStep.DeleteEphemeral
+                    || step instanceof TransactionStep.MakeEvictable
+                    || step instanceof TransactionStep.Branch branch
+                            && (hasMarkedRows(branch.then()) || hasMarkedRows(branch.otherwise()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Estimates the size of a transaction's entry. A buffer that grows to megabytes takes three times the memory. */
@@ -339,6 +363,12 @@ final class RequestCodec {
             row(out, CLAIM, s.table(), s.prefix());
         } else if (step instanceof TransactionStep.Requeue s) {
             row(out, REQUEUE, s.table(), s.key());
+        } else if (step instanceof TransactionStep.MakeEphemeral s) {
+            row(out, MAKE_EPHEMERAL, s.table(), s.key());
+        } else if (step instanceof TransactionStep.DeleteEphemeral s) {
+            row(out, DELETE_EPHEMERAL, s.table(), s.key());
+        } else if (step instanceof TransactionStep.MakeEvictable s) {
+            row(out, MAKE_EVICTABLE, s.table(), s.key()).putInt(s.maxRows());
         }
     }
 }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
@@ -36,7 +37,9 @@ final class RowStore {
     private final RowCache cache = new RowCache();
     private final WriteHistory history;
     private final ExpiringRows expiring = new ExpiringRows();
-    private final TreeSet<RowVersion> claimed = new TreeSet<>(RowVersion.BY_ROW);
+    private final EvictableRows evictable = new EvictableRows();
+    /** The claimed and the ephemeral rows. */
+    private final TreeSet<RowVersion> ofMembers = new TreeSet<>(RowVersion.BY_ROW);
     /** The dropped tables that the history still refers to, keyed by the revision at which they were dropped. */
     private final NavigableMap<Long, Table> dropped = new ConcurrentSkipListMap<>();
 
@@ -146,12 +149,13 @@ final class RowStore {
     }
 
     /**
-     * Checks that the rows may take this much more memory. A write that needs no more is always allowed.
+     * Checks that the rows may take this much more memory, if need be by evicting rows. A write that needs no more is
+     * always allowed.
      *
      * @throws DeclinedException if the rows would exceed the limit
      */
     void checkRoom(long growthBytes, boolean isInReserve) {
-        if (growthBytes > 0 && heapBytes + growthBytes > limitBytes && !isInReserve) {
+        if (growthBytes > 0 && heapBytes - evictable.heapBytes() + growthBytes > limitBytes && !isInReserve) {
             throw new DeclinedException(
                     DatabaseError.QUOTA,
                     "the rows of all tables use " + (heapBytes >> 20)
@@ -192,6 +196,40 @@ final class RowStore {
     /** Returns the size of a row, as quotas count it. */
     static long bytes(byte[] key, byte[] value) {
         return (long) key.length + value.length + TableInfo.ROW_OVERHEAD_BYTES;
+    }
+
+    /**
+     * Evicts rows to make room for the writes of the current entry.
+     *
+     * @param maxRows how many evictable rows each table may keep, if the entry limits that
+     */
+    void evict(Map<Table, Integer> maxRows, long at) {
+        if (evictable.heapBytes() == 0 || first == null) {
+            return;
+        }
+        RowVersion lastWritten = last;
+        EvictableRows.Eviction eviction =
+                evictable.new Eviction(at, row -> append(RowVersion.tombstone(row.versions, RowVersion.EXPIRED, at)));
+        for (RowVersion written : unpublished()) {
+            Table table = written.versions.table;
+            eviction.trim(table, maxRows.getOrDefault(table, Integer.MAX_VALUE));
+        }
+        eviction.free(heapBytes - (limitBytes - limitBytes / 4));
+        if (last != lastWritten) {
+            // Sort the versions as a snapshot does, so that watches receive them in the same order at every member.
+            List<RowVersion> versions = unpublished();
+            versions.sort(RowVersion.BY_ROW);
+            last = null;
+            versions.forEach(this::link);
+        }
+    }
+
+    private List<RowVersion> unpublished() {
+        List<RowVersion> versions = new ArrayList<>();
+        for (RowVersion version = first; version != null; version = version.sibling) {
+            versions.add(version);
+        }
+        return versions;
     }
 
     /** Makes the writes of the current entry, if there are any, visible to other threads. */
@@ -254,16 +292,20 @@ final class RowStore {
     }
 
     /**
-     * Puts the queue rows that were claimed by members no longer in the view back into their queues. Returns true if
-     * there were any.
+     * Puts the queue rows that were claimed by members no longer in the view back into their queues, and deletes those
+     * members' ephemeral rows. Returns true if there were any.
      */
-    boolean requeueAbandoned(View view, long at) {
-        List<RowVersion> abandoned = claimed.stream()
+    boolean removeDeparted(View view, long at) {
+        List<RowVersion> abandoned = ofMembers.stream()
                 .filter(row -> !view.contains(Objects.requireNonNull(row.writer)))
                 .toList();
         for (RowVersion row : abandoned) {
-            append(RowVersion.put(
-                    row.versions, new Draft(RowVersion.QUEUED, row.value, 0, Lease.NONE, at, row.writer)));
+            append(
+                    row.kind == RowVersion.EPHEMERAL
+                            ? RowVersion.tombstone(row.versions, RowVersion.EXPIRED, at)
+                            : RowVersion.put(
+                                    row.versions,
+                                    new Draft(RowVersion.QUEUED, row.value, 0, Lease.NONE, at, row.writer)));
         }
         publish(at);
         return !abandoned.isEmpty();
@@ -287,6 +329,7 @@ final class RowStore {
         heapBytes -= table.heapBytes();
         cache.clear();
         unindexRows(table);
+        evictable.forget(table);
         leases.forget(table);
         if (kind == RowVersion.DROPPED) {
             table.releaseRows(history.rowsOf(table));
@@ -294,17 +337,17 @@ final class RowStore {
     }
 
     /**
-     * Removes a dropped table's rows from the indexes of expiring and claimed rows. Iterates over the table or over the
-     * indexes, whichever is smaller.
+     * Removes a dropped table's rows from the indexes of expiring rows and of the members' rows. Iterates over the
+     * table or over the indexes, whichever is smaller.
      */
     private void unindexRows(Table table) {
-        if (table.rowCount() < expiring.size() + claimed.size()) {
+        if (table.rowCount() < expiring.size() + ofMembers.size()) {
             table.rows()
                     .rowsAt(RowTree.NOW, RowVersion.NO_VALUE, Optional.empty())
                     .forEach(this::unindex);
         } else {
             expiring.forget(table);
-            claimed.removeIf(row -> row.versions.table == table);
+            ofMembers.removeIf(row -> row.versions.table == table);
         }
     }
 
@@ -329,16 +372,19 @@ final class RowStore {
         }
     }
 
-    /** Indexes the current version of a row, if it has a time to live or a lease, or is in a queue. */
+    /** Indexes the current version of a row, unless it is an ordinary, permanent row. */
     private void index(RowVersion version) {
         if (version.expires > 0) {
             expiring.add(version);
         } else if (version.lease() != Lease.NONE) {
             version.versions.table.lease(version.lease()).rows.add(version.versions);
-        } else if (version.kind == RowVersion.QUEUED) {
+        }
+        if (version.kind == RowVersion.QUEUED) {
             version.versions.table.queued.put(version.placeInQueue(), version);
-        } else if (version.kind == RowVersion.CLAIMED) {
-            claimed.add(version);
+        } else if (RowVersion.needsWriter(version.kind)) {
+            ofMembers.add(version);
+        } else if (version.kind == RowVersion.EVICTABLE) {
+            evictable.add(version);
         }
     }
 
@@ -347,10 +393,13 @@ final class RowStore {
             expiring.remove(version);
         } else if (version.lease() != Lease.NONE) {
             version.versions.table.lease(version.lease()).rows.remove(version.versions);
-        } else if (version.kind == RowVersion.QUEUED) {
+        }
+        if (version.kind == RowVersion.QUEUED) {
             version.versions.table.queued.remove(version.placeInQueue());
-        } else if (version.kind == RowVersion.CLAIMED) {
-            claimed.remove(version);
+        } else if (RowVersion.needsWriter(version.kind)) {
+            ofMembers.remove(version);
+        } else if (version.kind == RowVersion.EVICTABLE) {
+            evictable.remove(version);
         }
     }
 
@@ -387,6 +436,11 @@ final class RowStore {
         if (before == null || before.isRow() != version.isRow()) {
             changes.add(version);
         }
+        link(version);
+    }
+
+    private void link(RowVersion version) {
+        version.sibling = null;
         if (last == null) {
             first = version;
         } else {

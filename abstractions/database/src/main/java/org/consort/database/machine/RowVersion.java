@@ -28,6 +28,10 @@ final class RowVersion {
     static final byte DROPPED_UNUSED = 6;
     /** Like {@link #PUT}, for the result of an {@link Addition} whose bytes could be mistaken for text. */
     static final byte NUMBER = 7;
+    /** The kind of a row that ends with a member, which is the version's writer. */
+    static final byte EPHEMERAL = 8;
+    /** The kind of a row that makes room for others; see {@link EvictableRows}. */
+    static final byte EVICTABLE = 9;
 
     static final byte[] NO_VALUE = {};
 
@@ -103,9 +107,16 @@ final class RowVersion {
         return expires == 0 ? revision : leaseOrLifeStart;
     }
 
-    /** Returns a draft of a later version with the same time to live or lease. */
+    /** Returns a draft of a later version that ends as this one does. */
     RowStore.Draft updated(byte newKind, byte[] newValue, long at, MemberId by) {
-        return new RowStore.Draft(newKind, newValue, expires, lifeStart(), lease(), at, by);
+        byte keptKind = kind == EPHEMERAL || kind == EVICTABLE ? kind : newKind;
+        return new RowStore.Draft(
+                keptKind, newValue, expires, lifeStart(), lease(), at, kind == EPHEMERAL ? writer : by);
+    }
+
+    /** Returns a draft of this version with another kind and writer. */
+    RowStore.Draft marked(byte newKind, MemberId by) {
+        return new RowStore.Draft(newKind, value, expires, lifeStart(), lease(), revision, by);
     }
 
     boolean isRow() {
@@ -113,7 +124,12 @@ final class RowVersion {
     }
 
     static boolean isRow(byte kind) {
-        return kind == PUT || kind == NUMBER || isInQueue(kind);
+        return kind == PUT || kind >= NUMBER || isInQueue(kind);
+    }
+
+    /** Returns true if a version of this kind lasts only while its writer is a member. */
+    static boolean needsWriter(byte kind) {
+        return kind == CLAIMED || kind == EPHEMERAL;
     }
 
     static boolean isInQueue(byte kind) {

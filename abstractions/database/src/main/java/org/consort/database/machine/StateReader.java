@@ -219,10 +219,10 @@ final class StateReader {
         long lifeStart = expires == 0 ? at : at - natural(fields);
         int length = fields.getInt();
         in.check(at >= 0 && at <= bound, "versions out of order");
-        in.check(kind >= RowVersion.PUT && kind <= RowVersion.NUMBER, "a version of unknown kind");
+        in.check(kind >= RowVersion.PUT && kind <= RowVersion.EVICTABLE, "a version of unknown kind");
         in.check(length >= 0 && length <= (RowVersion.isRow(kind) ? Limits.VALUE_BYTES : 0), "a value is too large");
         in.check(
-                kind == RowVersion.PUT || kind == RowVersion.NUMBER || expires == 0 && lease == Lease.NONE,
+                RowVersion.isRow(kind) && !RowVersion.isInQueue(kind) || expires == 0 && lease == Lease.NONE,
                 "a deleted row that expires");
         in.check(lifeStart >= 0, "a time to live that began before the log");
         in.check(
@@ -232,7 +232,7 @@ final class StateReader {
         byte[] value = in.getRaw(length);
         taken += length;
         MemberId writer = readWriter();
-        in.check(writer != null || kind != RowVersion.CLAIMED, "a claim without a member");
+        in.check(writer != null || !RowVersion.needsWriter(kind), "a claim or an ephemeral row without a member");
         return new RowVersion(
                 versions, new RowStore.Draft(kind, value, expires, lifeStart, lease, at, writer), created, number);
     }

@@ -32,6 +32,9 @@ final class Table {
     /** The unclaimed rows of the table's queues, sorted by {@link RowVersion#placeInQueue}. */
     final NavigableMap<byte[], RowVersion> queued = new TreeMap<>(Keyed.KEY_ORDER);
 
+    /** The table's evictable rows. */
+    final EvictableRows.OfTable evictable = new EvictableRows.OfTable();
+
     /** True if the table has its own reserve of memory and locks; see {@link Limits#isReserved}. */
     final boolean isReserved;
     /** The number of locks that count against this table's reserve. */
@@ -146,17 +149,21 @@ final class Table {
     }
 
     /**
-     * Checks that the table can grow by the given number of bytes.
+     * Checks that the table can grow by the given number of bytes, if need be by evicting rows.
      *
      * @throws DeclinedException if the table would exceed its quota
      */
     void checkQuota(long more) {
-        if (more > 0 && bytes + more > quota) {
+        if (more > 0 && bytes - evictable.bytes() + more > quota) {
             throw new DeclinedException(
                     DatabaseError.QUOTA,
                     "table '" + name + "' uses " + bytes + " of " + quota + " bytes, so " + more
                             + " more do not fit: delete rows, or raise its quota");
         }
+    }
+
+    boolean exceedsQuota() {
+        return bytes > quota;
     }
 
     long rowCount() {
@@ -191,6 +198,18 @@ final class Table {
 
     static long heapBytesOf(@Nullable RowVersion version) {
         return version == null || !version.isRow() ? 0 : version.heapBytes();
+    }
+
+    /**
+     * Returns the room in the quota that overwriting or deleting a row makes. An evictable row counts as room already.
+     */
+    static long bytesFreedBy(@Nullable RowVersion row) {
+        return row == null || row.kind == RowVersion.EVICTABLE ? 0 : row.bytes();
+    }
+
+    /** Like {@link #bytesFreedBy}, for the limit on memory. */
+    static long heapBytesFreedBy(@Nullable RowVersion row) {
+        return row == null || row.kind == RowVersion.EVICTABLE ? 0 : row.heapBytes();
     }
 
     private static long bytesOf(@Nullable RowVersion version) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ final class TransactionExecutor {
     private final List<RowVersion> deleted = new ArrayList<>();
 
     private final Results results = new Results(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    /** The limits on the tables' evictable rows. */
+    private final Map<Table, Integer> maxRows = new HashMap<>();
+
     private final RowBudget budget;
     private final Addition addition;
     private int enqueued;
@@ -75,12 +79,12 @@ final class TransactionExecutor {
             @Nullable RowVersions stored, @Nullable RowVersion row) {
 
         long growthBytes() {
-            return Table.heapBytesOf(row) - Table.heapBytesOf(stored == null ? null : stored.row());
+            return Table.heapBytesOf(row) - Table.heapBytesFreedBy(stored == null ? null : stored.row());
         }
 
         long addedBytes() {
             RowVersion before = stored == null ? null : stored.row();
-            return (row == null ? 0 : row.bytes()) - (before == null ? 0 : before.bytes());
+            return (row == null ? 0 : row.bytes()) - Table.bytesFreedBy(before);
         }
     }
 
@@ -118,6 +122,7 @@ final class TransactionExecutor {
         checkRoom();
         checkLeases();
         writeInOrder();
+        store.evict(maxRows, at);
         store.publish(at);
         return results;
     }
@@ -160,6 +165,12 @@ final class TransactionExecutor {
             case RequestCodec.ENQUEUE -> enqueue(table, in);
             case RequestCodec.CLAIM -> claim(table, Fields.key(in, 1));
             case RequestCodec.REQUEUE -> requeue(rowKey(table, in));
+            case RequestCodec.MAKE_EPHEMERAL -> mark(rowKey(table, in), RowVersion.EPHEMERAL);
+            case RequestCodec.DELETE_EPHEMERAL -> deleteEphemeral(rowKey(table, in));
+            case RequestCodec.MAKE_EVICTABLE -> {
+                mark(rowKey(table, in), RowVersion.EVICTABLE);
+                maxRows.merge(table, in.getInt(1, Integer.MAX_VALUE), Math::min);
+            }
             default -> throw new MalformedException("a step of kind " + kind);
         }
     }
@@ -223,6 +234,21 @@ final class TransactionExecutor {
             stage(rowKey, new RowStore.Draft(kind, value.orElse(row.value), 0, lease.getAsLong(), at, sender));
         } else {
             stage(rowKey, row.updated(kind, value.orElse(row.value), at, sender));
+        }
+    }
+
+    private void mark(RowKey rowKey, byte kind) {
+        RowVersion row = row(rowKey);
+        if (row == null || row.revision != at) {
+            throw conflict(rowKey, "no previous step has written it");
+        }
+        stage(rowKey, row.marked(kind, sender));
+    }
+
+    private void deleteEphemeral(RowKey rowKey) {
+        RowVersion row = row(rowKey);
+        if (row != null && row.kind == RowVersion.EPHEMERAL && sender.equals(row.writer)) {
+            delete(rowKey);
         }
     }
 
@@ -481,7 +507,7 @@ final class TransactionExecutor {
         for (int i = ~findDeleted(new RowKey(table, RowVersion.NO_VALUE));
                 i < deleted.size() && deleted.get(i).versions.table == table;
                 i++) {
-            more -= deleted.get(i).bytes();
+            more -= Table.bytesFreedBy(deleted.get(i));
         }
         table.checkQuota(more);
     }
@@ -496,7 +522,7 @@ final class TransactionExecutor {
             growth += write.growthBytes();
         }
         for (RowVersion row : deleted) {
-            growth -= row.heapBytes();
+            growth -= Table.heapBytesFreedBy(row);
         }
         if (growth > 0) {
             Table table = staged.firstKey().table();

@@ -105,8 +105,17 @@ class DatabaseContractTest extends HandoverContract {
                 RequestCodec.lock(3, LockRequest.exclusive(table, key).lockDelay(Duration.ofMillis(200)), purpose, 2);
             case 23 ->
                 random.chance(0.8) ? RequestCodec.forfeit(grant) : RequestCodec.waiveDelays(new MemberId("b", 1));
+            case 24, 25, 26 -> marked(table, key, value, random.below(4));
             default -> RequestCodec.put(table, key, value);
         };
+    }
+
+    private static ByteBuffer marked(String table, Key key, byte[] value, int maxRows) {
+        Transaction.Builder put =
+                Transaction.builder().deleteEphemeral(table, Key.of("k0")).put(table, key, value);
+        Transaction.Builder steps =
+                maxRows == 0 ? put.makeEphemeral(table, key) : put.makeEvictable(table, key, maxRows);
+        return RequestCodec.transaction(RequestCodec.TRANSACTION, steps.build(), 0);
     }
 
     private static ByteBuffer branch(String table, Key key, byte[] value, long lease) {
