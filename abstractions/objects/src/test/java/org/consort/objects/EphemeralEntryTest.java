@@ -47,7 +47,7 @@ class EphemeralEntryTest {
                 changes.add(change.kind() + " " + change.previous().orElse("-")));
 
         consort.cut("c");
-        CompletableFuture<Void> removed = closed.removeAsync();
+        CompletableFuture<Void> removed = Caller.start(closed::removeAsync).join();
         consort.awaitView("a", "b");
         assertEquals(Map.of(), at("a"));
         while (!Caller.next(changes).equals("EXPIRED c!")) {}
