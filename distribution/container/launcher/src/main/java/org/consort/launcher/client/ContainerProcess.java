@@ -121,10 +121,12 @@ public final class ContainerProcess {
     /** Starts a container in its own session, so that it outlives this terminal. Returns its process ID. */
     public static long start(Path base, Path home, List<String> jvmOptions) throws IOException {
         // Start the container through a shell, because a JVM with a child process takes 0.3 s longer to exit.
+        // The trap does what nohup would, which can fail on macOS under tmux.
         List<String> command = new ArrayList<>(List.of("sh", "-c", """
         rm -f run/shell.sock
         [ ! -f log/console.log ] || mv -f log/console.log log/console.1.log
-        CONSORT_BACKGROUND=yes nohup $(command -v setsid) "$@" >log/console.log 2>&1 </dev/null &
+        trap '' HUP
+        CONSORT_BACKGROUND=yes $(command -v setsid) "$@" >log/console.log 2>&1 </dev/null &
         echo $! >run/consort.pid
         echo $!""", "consort"));
         command.addAll(command(base, home, jvmOptions));
