@@ -54,7 +54,9 @@ public record SnapshotFormat(String model, int magic) {
             if (found != magic) {
                 throw new IOException("the snapshot of model '" + model + "' has format '" + name(found)
                         + "', but this version of the model reads '" + name(magic)
-                        + "': use the version that wrote it");
+                        + (found < magic
+                                ? "': convert the data with 'consort migrate'"
+                                : "': use the version that wrote it"));
             }
             S state = content.read(in);
             in.check(in.fields(Integer.BYTES).getInt() == END, "it has unexpected bytes at the end");

@@ -56,16 +56,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Reads the log and the backup that each release wrote. Never change these files: if this test fails, a user's upgrade
- * would fail too. The log and the backup each contain the same data twice, once in the snapshot and once in the entries
- * after it.
+ * Reads the log and the backup of each format, in a folder that is named after the commit that wrote them. Never change
+ * these files: if this test fails, a user's upgrade would fail too. The log and the backup each contain the same data
+ * twice, once in the snapshot and once in the entries after it.
  */
 @NeedsAddons
 class FrozenFilesTest {
 
     private static final Path RELEASES = Path.of("src/test/resources/formats");
+    private static final Path FORMAT_1 = RELEASES.resolve("fd3a8460");
     private static final Path SAVED_STATES = Path.of("src/test/resources/saved/formats");
     private static final List<String> PARTS = List.of("snapshot", "entries");
     private static final String LOG = "log-frozen";
@@ -114,7 +116,9 @@ class FrozenFilesTest {
     }
 
     static List<Path> releases() throws IOException {
-        return list(RELEASES);
+        return list(RELEASES).stream()
+                .filter(release -> !release.equals(FORMAT_1))
+                .toList();
     }
 
     @ParameterizedTest
@@ -131,6 +135,22 @@ class FrozenFilesTest {
         Files.copy(release.resolve("backup"), log.resolve("backup"));
 
         assertServesEverything();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOG, "backup"})
+    void node_restores_what_is_migrated_from_format_1(String file) throws Exception {
+        MigrationTest.migrate(log, Set.of(), FORMAT_1.resolve(file));
+
+        assertServesEverything();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {LOG, "."})
+    void files_of_format_1_are_refused_with_the_command_that_converts_them(String folder) throws Exception {
+        copy(FORMAT_1.resolve(folder), log);
+
+        assertRefused("consort migrate");
     }
 
     @ParameterizedTest
@@ -164,7 +184,7 @@ class FrozenFilesTest {
     })
     void file_in_a_newer_format_is_rejected_with_the_format_name_and_left_unchanged(
             String suffix, String ours, String newer) throws Exception {
-        Path release = RELEASES.resolve("0.1");
+        Path release = RELEASES.resolve("0a8d3a74e");
         copy(suffix.equals("backup") ? release : release.resolve(LOG), log);
         // The node must recognize the newer format from the first bytes alone.
         Files.writeString(file(suffix), newer + "\n" + "?".repeat(100));
@@ -190,7 +210,7 @@ class FrozenFilesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "consort.freeze", matches = "\\d+\\.\\d+")
+    @EnabledIfSystemProperty(named = "consort.freeze", matches = "[0-9a-f]{8,}")
     void generate_the_frozen_log_and_backup_for_a_new_release() throws Exception {
         Path release = Files.createDirectory(RELEASES.resolve(System.getProperty("consort.freeze")));
         try (Node node = start(data.resolve("first"));
@@ -297,7 +317,7 @@ class FrozenFilesTest {
     }
 
     private void rewriteSnapshot(UnaryOperator<String> change) throws IOException {
-        copy(RELEASES.resolve("0.1").resolve(LOG), log);
+        copy(RELEASES.resolve("0a8d3a74e").resolve(LOG), log);
         try (Disk disk = new JvmDisk(log)) {
             byte[] content = SnapshotFile.read(disk, "000001-000001.snapshot", InputStream::readAllBytes);
             SnapshotFile snapshot = new SnapshotFile(disk, 1, 1);

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 @NeedsAddons
 class FrozenLevelsTest extends FrozenLogFixture {
 
-    private static final Path LEVEL_0 = Path.of("src/test/resources/formats/0.1", LOG);
+    private static final Path LEVEL_0 = Path.of("src/test/resources/formats/0a8d3a74e", LOG);
     private static final Path LEVEL_1 = Path.of("src/test/resources/levels/formats/database-1", LOG);
     private static final Path LEVEL_2 = Path.of("src/test/resources/levels/formats/database-2", LOG);
     private static final List<String> PARTS = List.of("snapshot", "entries");

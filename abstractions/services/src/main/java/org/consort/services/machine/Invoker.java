@@ -174,6 +174,9 @@ final class Invoker {
 
     /** Like {@link #invoke}, for a call that all replicas execute. */
     Result execute(ServiceOperation operation) {
+        if (operation.isImported()) {
+            return result(invoke(operation.asCall().request()));
+        }
         if (operation.components() != lastComponents) {
             lastComponents = operation.components();
             usesAllComponents = !(encoding instanceof PlainEncoding) || lastComponents.containsAll(ownComponents);
@@ -269,7 +272,12 @@ final class Invoker {
                 if (method == null) {
                     return answer.apply(result(ResultCodec.refused("the service has no method " + name)));
                 }
-                call = decodeArguments(method, in, time, selector.apply(method));
+                call = decodeArguments(
+                        method,
+                        in,
+                        name.isImported() && encoding instanceof PlainEncoding ? new PlainEncoding() : encoding,
+                        time,
+                        selector.apply(method));
             }
         } catch (RuntimeException e) {
             // Catch any exception, because decoding runs application code: the constructors and hashCode methods of
@@ -280,7 +288,11 @@ final class Invoker {
     }
 
     private Decoded decodeArguments(
-            ServiceMethod method, ByteReader request, Optional<Instant> time, Optional<List<Components>> selected) {
+            ServiceMethod method,
+            ByteReader request,
+            ValueEncoding ofArguments,
+            Optional<Instant> time,
+            Optional<List<Components>> selected) {
         List<String> chain = new ArrayList<>(request.getList(CHAIN_LIMIT, ByteReader::getText));
         chain.add(service);
         // The request is kept for a replay, so the application's own encoding gets a copy.
@@ -291,12 +303,12 @@ final class Invoker {
         @Nullable Object[] arguments = new Object[types.size()];
         for (int i = 0; i < arguments.length; i++) {
             Components parts = selected.isPresent() ? selected.get().get(i) : Components.ALL;
-            if (encoding instanceof PlainEncoding plain) {
+            if (ofArguments instanceof PlainEncoding plain) {
                 arguments[i] = time.isPresent()
                         ? plain.readWhole(in, types.get(i), parts)
                         : plain.read(in, types.get(i), parts);
             } else {
-                arguments[i] = encoding.read(in, types.get(i));
+                arguments[i] = ofArguments.read(in, types.get(i));
             }
         }
         return new Decoded(method, arguments, time, chain, value -> {

@@ -25,6 +25,9 @@ record MethodName(String signature, String alias) {
     /** The prefix of the method name in a JSON request. The prefix alone requests the description of the service. */
     static final String JSON = "?";
 
+    /** What {@code consort migrate} puts in the place of the alias. */
+    private static final String IMPORTED = "/imported";
+
     static MethodName of(ServiceMethod method, ValueEncoding encoding) {
         // An alias is safe only with the plain encoding, because no other encoding detects arguments of the wrong
         // types.
@@ -53,6 +56,14 @@ record MethodName(String signature, String alias) {
 
     ByteWriter writeTo(ByteWriter out) {
         return out.putText(signature).putText(alias);
+    }
+
+    /**
+     * Returns true for a call that a migration has imported. Its result is not known, and its arguments are positional,
+     * because only a replica has the classes that describe them.
+     */
+    boolean isImported() {
+        return alias.equals(IMPORTED);
     }
 
     boolean isJson() {

@@ -198,7 +198,8 @@ final class ObjectExecutor {
             // Clear the interrupt flag, which the previous call may have left set.
             Thread.interrupted();
             Invoker.Result result = registered.invoker().execute(call);
-            long digest = acceptsMismatch && call.isConfirmed() ? call.digest() : executed.digestWith(result.hash());
+            boolean isAccepted = acceptsMismatch || call.isImported() && !ResultCodec.isUnreadable(result.bytes());
+            long digest = isAccepted && call.isConfirmed() ? call.digest() : executed.digestWith(result.hash());
             executed.add(call, result.bytes(), digest);
         }
         Optional<ByteBuffer> result = executed.result(call);

@@ -151,10 +151,11 @@ final class Releases {
 
     /**
      * Returns true if the replica's release may serve. Any release may serve if all confirmed calls are in a
-     * checkpoint, because no caller has seen the effects of an unconfirmed call.
+     * checkpoint, because no caller has seen the effects of an unconfirmed call. Imported calls have no release.
      */
     private boolean mayServe(Replica replica) {
         return !service.hasUnsavedResults()
+                || original.equals(NONE)
                 || replica.release().equals(original)
                 || replica.release().equals(accepted);
     }

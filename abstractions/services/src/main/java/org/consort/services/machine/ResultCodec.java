@@ -103,6 +103,12 @@ final class ResultCodec {
         return new ByteWriter().putByte(REFUSED).putText(cut(why)).buffer();
     }
 
+    /** Returns true if the object lacks the method, or can't decode its arguments. */
+    static boolean isUnreadable(ByteBuffer result) {
+        int kind = result.get(result.position());
+        return kind == REFUSED || kind == NO_METHOD;
+    }
+
     static ByteBuffer description(Object value) {
         ByteBuffer result =
                 JsonTree.write(new ByteWriter().putByte(DESCRIPTION), value).buffer();

@@ -109,6 +109,13 @@ final class ServiceOperation {
         isConfirmed = true;
     }
 
+    /** See {@link MethodName#isImported}. Such a call is confirmed before any replica has executed it. */
+    boolean isImported() {
+        return isConfirmed
+                && digest == 0
+                && MethodName.of(ByteBuffer.wrap(bytes)).isImported();
+    }
+
     /** Returns true if the operation is confirmed, and the agreed digest differs from the given digest. */
     boolean contradicts(long ownDigest) {
         return isConfirmed && digest != ownDigest;

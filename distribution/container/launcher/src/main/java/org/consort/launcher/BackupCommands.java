@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -49,8 +50,14 @@ import org.consort.launcher.client.AdminSocket;
 import org.consort.launcher.client.ContainerProcess;
 import org.consort.launcher.client.EtcFolder;
 import org.consort.launcher.client.TrustedPaths;
+import org.consort.launcher.migration.Migration;
+import org.consort.launcher.migration.OldBackup;
+import org.jspecify.annotations.Nullable;
 
-/** Implements {@code consort backup}, {@code restore} and {@code log}. See {@code docs/operations/backup.md}. */
+/**
+ * Implements {@code consort backup}, {@code restore}, {@code log} and {@code migrate}. See
+ * {@code docs/operations/backup.md}.
+ */
 public final class BackupCommands {
 
     private static final int ROWS_AT_ONCE = 1024;
@@ -86,6 +93,7 @@ public final class BackupCommands {
             switch (verb) {
                 case "backup" -> backup(line);
                 case "restore" -> restore(line);
+                case "migrate" -> migrate(line);
                 default -> log(line);
             }
             if (out.checkError() || System.out.checkError()) {
@@ -178,11 +186,7 @@ public final class BackupCommands {
                 && (line.has("--to") || !List.of("verify", "dump").contains(verb))) {
             throw new IllegalArgumentException("expected verify, dump or export, and --to only with export");
         }
-        Path lock = path.resolve("lock");
-        try (FileChannel locked = Files.exists(lock) ? FileChannel.open(lock) : null) {
-            if (locked != null && locked.tryLock(0, Long.MAX_VALUE, true) == null) {
-                throw new IOException(path + " is in use: stop its node, or run 'consort backup'");
-            }
+        try (FileChannel unused = lockLog(path)) {
             SavedState all = Files.isDirectory(path)
                     ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
                     : readBackup(path);
@@ -215,6 +219,42 @@ public final class BackupCommands {
                 printRows(OfflineModel.load(saved, Database.class));
             }
         }
+    }
+
+    private void migrate(CommandLine line) throws IOException {
+        List<String> paths = line.operands(Integer.MAX_VALUE);
+        if (paths.isEmpty() || !line.has("--to")) {
+            throw new IllegalArgumentException("expected a backup or the nodes' logs, and --to FILE");
+        }
+        List<SavedState> copies = new ArrayList<>();
+        for (String given : paths) {
+            Path path = path(given);
+            try (FileChannel unused = lockLog(path)) {
+                copies.add(
+                        Files.isDirectory(path)
+                                ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
+                                : OldBackup.read(
+                                        new ReadOnlyDisk(folderOf(path), readBytes::addAndGet), path.toString()));
+            }
+        }
+        Path file = path(line.value("--to").orElseThrow());
+        SavedState saved =
+                create(file, to -> Migration.convert(copies, new TreeSet<>(line.values("--drop-service")), to));
+        out.println("saved " + describe(saved) + " in " + file);
+        printLabel(saved, out);
+        out.println(
+                "Move the old logs away on all nodes, and then run 'consort restore' with this file on one of them.");
+    }
+
+    /** Keeps nodes away from a log until the result is closed. Returns null if the path has no lock file. */
+    private static @Nullable FileChannel lockLog(Path path) throws IOException {
+        Path lock = path.resolve("lock");
+        FileChannel locked = Files.exists(lock) ? FileChannel.open(lock) : null;
+        if (locked != null && locked.tryLock(0, Long.MAX_VALUE, true) == null) {
+            locked.close();
+            throw new IOException(path + " is in use: stop its node, or run 'consort backup'");
+        }
+        return locked;
     }
 
     private void printRows(Database database) {

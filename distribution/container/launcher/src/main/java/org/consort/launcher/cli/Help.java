@@ -60,6 +60,11 @@ final class Help {
         dump lists the entries. export prints the database's rows as JSON or, with --to, writes a new backup.
         --until omits later entries.
 
+        migrate PATH... [--to FILE] [--drop-service NAME]
+        Convert a backup, or the logs of stopped nodes, from format 1 to a backup that this version restores
+        Name the logs of all nodes, because only the replicas of a service have its state. Nothing else is changed.
+        --drop-service leaves out a service, and may be repeated.
+
         doctor [--home DIR]
         Check a running or stopped node, and suggest fixes
         It checks the configuration, secrets, ports, clock and seeds, and changes nothing.

@@ -82,7 +82,7 @@ public final class Main {
                     + " --help'");
             // The remaining commands exit with code 1, because for them code 2 would mean that the container is
             // running.
-            return usage.isEmpty() || tool.isPresent() || verb.matches("backup|restore|log|doctor|sandbox")
+            return usage.isEmpty() || tool.isPresent() || verb.matches("backup|restore|log|migrate|doctor|sandbox")
                     ? CommandException.ERROR
                     : CommandException.FAILED;
         } catch (IOException e) {
@@ -162,7 +162,7 @@ public final class Main {
                     case "start" -> container.start(line.startupWait(30));
                     case "upgrade" -> new UpgradeCommand(BASE, home, line).run();
                     case "status" -> container.status(line);
-                    case "backup", "restore", "log" -> BackupCommands.run(verb, line, home);
+                    case "backup", "restore", "log", "migrate" -> BackupCommands.run(verb, line, home);
                     case "doctor" -> Doctor.run(home.normalize());
                     case "sandbox" -> new Sandbox(BASE, verb, line, Optional.empty()).run();
                     case "demo" -> demo(line);

@@ -63,7 +63,8 @@ public final class BackupFile {
         write(group, label, snapshot, List.of(), List.of(), to);
     }
 
-    private static void write(
+    /** Writes a backup from its parts, and flushes the stream. */
+    public static void write(
             String group,
             BackupLabel label,
             SnapshotFile.Content snapshot,
@@ -130,11 +131,14 @@ public final class BackupFile {
             return new SavedState(group, Optional.of(label), snapshot, head, tail, epochEnds, Long.MAX_VALUE);
         } catch (MalformedException e) {
             throw new IOException(
-                    file + " can't be decoded: " + e.getMessage() + "; was it written by another version?", e);
+                    file + " can't be decoded: " + e.getMessage()
+                            + ". If an earlier version wrote it, convert it with 'consort migrate'",
+                    e);
         }
     }
 
-    private static String readGroup(InputStream in) throws IOException {
+    /** Reads the beginning of a backup, up to the name of its group. */
+    public static String readGroup(InputStream in) throws IOException {
         in.skipNBytes(FORMAT.bytes().length);
         return new String(readPart(in), StandardCharsets.UTF_8);
     }
@@ -143,7 +147,8 @@ public final class BackupFile {
         return StreamFraming.from(in).readNBytes(PART_LIMIT_BYTES);
     }
 
-    private static void verify(Disk disk, String file) throws IOException {
+    /** Checks the first line and the checksum of a backup. */
+    public static void verify(Disk disk, String file) throws IOException {
         try (InputStream in = disk.open(file)) {
             byte[] piece = in.readNBytes(BUFFER_BYTES);
             if (!FORMAT.matches(file, piece)) {

@@ -32,7 +32,7 @@ public record BackupLabel(Instant time, boolean isExport, String omitted) {
     }
 
     /** Returns the label for a copy of the backup that additionally lacks the given content. */
-    BackupLabel lacking(String more) {
+    public BackupLabel lacking(String more) {
         return new BackupLabel(time, isExport, isPartial() ? omitted + ", and " + more : more);
     }
 

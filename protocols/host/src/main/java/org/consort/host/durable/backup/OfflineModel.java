@@ -53,12 +53,20 @@ public final class OfflineModel {
         Model model = factory.create(new Settings(factory.name(), Map.of()), group);
         StateMachine machine =
                 model.machine(stub(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
-        StateMachineLookup machines = new StateMachineLookup(List.of(new StateMachineLookup.Model(
-                factory.name(), Entries.hash(factory.name()), machine, ModelVersion.of(factory))));
-        check(VersionLevels.of(head).only(factory.name()), machines);
+        replay(saved, factory.name(), ModelVersion.of(factory), machine);
+        return type.cast(model.api());
+    }
+
+    /** Gives a state machine the snapshot of the model with this name, and applies the later entries and views. */
+    public static void replay(SavedState saved, String model, ModelVersion version, StateMachine machine)
+            throws IOException {
+        GroupSnapshot.Head head = saved.head();
+        StateMachineLookup machines = new StateMachineLookup(
+                List.of(new StateMachineLookup.Model(model, Entries.hash(model), machine, version)));
+        check(VersionLevels.of(head).only(model), machines);
         saved.snapshot()
                 .read(in -> GroupSnapshot.read(in, (name, part) -> {
-                    if (name.equals(factory.name())) {
+                    if (name.equals(model)) {
                         machine.restore(part);
                     }
                 }));
@@ -77,8 +85,7 @@ public final class OfflineModel {
         applier.reassembler().restore(head.partials());
         applier.begin(head.view(), head.lastIndex());
         saved.replay(applier::deliver, applier::install);
-        check(applier.levels().only(factory.name()), machines);
-        return type.cast(model.api());
+        check(applier.levels().only(model), machines);
     }
 
     private static void check(VersionLevels levels, StateMachineLookup machines) throws IOException {

@@ -58,7 +58,10 @@ record Signatures(List<String> values) {
         out.putList(values, ByteWriter::putText);
     }
 
+    /** Signatures end their entry or section. In format 1, it ends before them. */
     static Signatures read(ByteReader in) {
-        return new Signatures(List.copyOf(in.getList(LIMIT, from -> from.getText(VALUE_BYTES))));
+        return !in.hasRemaining()
+                ? NONE
+                : new Signatures(List.copyOf(in.getList(LIMIT, from -> from.getText(VALUE_BYTES))));
     }
 }

@@ -1,0 +1,132 @@
+package org.consort.launcher.migration;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.consort.host.base.wire.Entries;
+import org.consort.host.durable.backup.BackupFile;
+import org.consort.host.durable.backup.BackupLabel;
+import org.consort.host.durable.backup.OfflineModel;
+import org.consort.host.durable.backup.SavedState;
+import org.consort.host.kernel.log.GroupSnapshot;
+import org.consort.host.kernel.log.ModelVersion;
+import org.consort.host.kernel.log.VersionLevels;
+import org.consort.spi.Slab;
+import org.consort.spi.WireVersion;
+import org.consort.spi.model.Snapshot;
+import org.consort.spi.protocol.Block;
+import org.consort.spi.protocol.UndeliveredTail;
+
+/**
+ * Converts a saved state of format 1. Only the model {@code services} needs work: its entries are applied here, by the
+ * old rules, and the result takes the place of its snapshot. All other models read their old snapshots and entries.
+ */
+public final class Migration {
+
+    private static final String SERVICES = "services";
+
+    /** The target of the entries that have been applied already. No model has it, so members skip them. */
+    private static final int APPLIED = Entries.hash("services of format 1");
+
+    private Migration() {}
+
+    /**
+     * Converts the most recent of the given states. In format 1, only the replicas of a service had its state, so the
+     * other states may have to supply some.
+     *
+     * @param copies the states of one group at one or more nodes
+     * @param dropped the services to leave out
+     * @param to receives a backup
+     * @throws IOException if the state of a service is in none of the copies, or a copy is invalid
+     */
+    public static void convert(List<SavedState> copies, Set<String> dropped, OutputStream to) throws IOException {
+        SavedState latest = latestOf(copies);
+        OldServices services = servicesOf(latest);
+        for (SavedState other : copies) {
+            if (!other.equals(latest)) {
+                services.completeFrom(servicesOf(other));
+            }
+        }
+        services.drop(dropped);
+        List<String> missing = services.withoutState();
+        if (!missing.isEmpty()) {
+            throw new IOException("the current state of the services " + missing + " is missing, because only their"
+                    + " replicas had it: also name the log of a node that ran them until the end, or give them up"
+                    + " with --drop-services");
+        }
+        BackupLabel label = latest.label().orElse(new BackupLabel(Instant.now(), true, ""));
+        BackupFile.write(
+                latest.group(),
+                dropped.isEmpty() ? label : label.lacking("the services " + dropped),
+                out -> snapshotOf(latest, services).writeTo(out),
+                latest.tail().stream().map(Migration::withoutServices).toList(),
+                latest.epochEnds(),
+                to);
+    }
+
+    private static SavedState latestOf(List<SavedState> copies) throws IOException {
+        if (copies.stream().map(SavedState::group).distinct().count() > 1) {
+            throw new IOException("the files belong to different groups: convert one group at a time");
+        }
+        // A node that was cut off as the leader may have the longest log, but not the most committed entries.
+        return copies.stream()
+                .max(Comparator.<SavedState>comparingLong(copy -> Math.min(copy.committedIndex(), copy.lastIndex()))
+                        .thenComparingLong(SavedState::lastIndex))
+                .orElseThrow();
+    }
+
+    private static OldServices servicesOf(SavedState saved) throws IOException {
+        if (VersionLevels.of(saved.head()).level(SERVICES) > 0) {
+            throw new IOException(OldServices.NOT_OLD);
+        }
+        OldServices services = new OldServices();
+        OfflineModel.replay(saved, SERVICES, ModelVersion.absent(WireVersion.FIRST), services);
+        return services;
+    }
+
+    private static GroupSnapshot snapshotOf(SavedState saved, OldServices services) throws IOException {
+        Map<String, Snapshot> models = new TreeMap<>();
+        saved.snapshot().read(in -> GroupSnapshot.read(in, (name, skipped) -> models.put(name, copyOf(saved, name))));
+        if (services.isInGroup()) {
+            models.put(SERVICES, services.snapshot());
+        }
+        return GroupSnapshot.of(saved.head(), models);
+    }
+
+    /** Reads the saved snapshot once more, so that a model's state needs no memory. */
+    private static Snapshot copyOf(SavedState saved, String model) {
+        return out -> saved.snapshot()
+                .read(in -> GroupSnapshot.read(in, (name, part) -> {
+                    if (name.equals(model)) {
+                        part.transferTo(out);
+                    }
+                }));
+    }
+
+    private static UndeliveredTail.Entry withoutServices(UndeliveredTail.Entry entry) {
+        if (!(entry instanceof UndeliveredTail.Ordered ordered)) {
+            return entry;
+        }
+        Block block = ordered.block();
+        ByteBuffer bytes = ByteBuffer.allocate(block.length())
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(block.bytes())
+                .flip();
+        for (int at = 0; at < block.length(); at += Entries.HEADER + Entries.length(bytes, at)) {
+            int kind = Entries.kind(bytes, at);
+            if ((kind == Entries.MESSAGE || kind == Entries.FRAGMENT)
+                    && Entries.target(bytes, at) == Entries.hash(SERVICES)) {
+                Entries.address(bytes, at, kind, APPLIED);
+            }
+        }
+        return new UndeliveredTail.Ordered(
+                new Block(block.origin(), block.level(), block.entries(), Slab.of(bytes), 0, block.length()));
+    }
+}
