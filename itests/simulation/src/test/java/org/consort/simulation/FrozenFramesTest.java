@@ -113,7 +113,7 @@ class FrozenFramesTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "consort.freeze", matches = "\\d+\\.\\d+(-.+)?")
+    @EnabledIfSystemProperty(named = "consort.freeze", matches = "[0-9a-f]{8,}")
     void generate_the_frozen_frames_for_a_new_release() throws IOException {
         Path release = Files.createDirectories(RELEASES.resolve(System.getProperty("consort.freeze")));
         Files.write(

@@ -147,7 +147,7 @@ public final class Main {
             throws IOException, InterruptedException, ReflectiveOperationException {
         Path home = home(line);
         Lifecycle container = new Lifecycle(BASE, home);
-        List<String> operands = line.operands(Help.usage(verb).matches("\\w+( \\[--.*)?") ? 0 : 2);
+        List<String> operands = line.operands(mostOperands(Help.usage(verb)));
         switch (verb) {
             case "create" -> new CreateCommand(BASE, home, line).run();
             case "run" -> System.out.println(container.run());
@@ -171,6 +171,10 @@ public final class Main {
             }
         }
         return 0;
+    }
+
+    private static int mostOperands(String usage) {
+        return usage.matches("\\w+( \\[--.*)?") ? 0 : usage.matches("\\w+ \\w+\\.{3}.*") ? Integer.MAX_VALUE : 2;
     }
 
     private static int help(Help help, List<String> operands) {
