@@ -16,6 +16,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.consort.Node;
+import org.consort.feature.FeatureDefinition;
+import org.consort.feature.Features;
 import org.consort.host.durable.backup.OfflineLog;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.backup.SavedState;
@@ -112,6 +114,19 @@ class MigrationTest extends FrozenLogFixture {
                     .active();
 
             assertThrows(CompletionException.class, services.ready("active-at-a")::join);
+        }
+    }
+
+    @Test
+    void features_of_an_encrypted_container_are_kept_from_its_snapshot_and_its_entries() throws IOException {
+        migrate(log(), Set.of(), NODES.resolveSibling("container"));
+
+        try (Node node = start(data)) {
+            assertEquals(
+                    List.of("first", "second"),
+                    join(node).get(Features.class).installed().features().stream()
+                            .map(FeatureDefinition::name)
+                            .toList());
         }
     }
 

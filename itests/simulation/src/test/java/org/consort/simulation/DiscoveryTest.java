@@ -179,15 +179,6 @@ class DiscoveryTest extends Scenarios {
         refused("Remove the setting", List.of("sim-a"), "2");
     }
 
-    @Test
-    void obsolete_setting_unlisted_timeout_ms_is_rejected_with_an_error_that_names_its_replacements() {
-        cluster.seeds();
-        cluster.settings = cluster.settings.with("unlisted.timeout.ms", "15000");
-        String said = assertThrows(IllegalArgumentException.class, () -> cluster.start("a"))
-                .getMessage();
-        assertTrue(said.matches(".*was removed.*consistent.*available.*"), said);
-    }
-
     private void refused(String because, List<String> seeds, String quorum) {
         cluster.seeds();
         cluster.settings = cluster.settings.seeds(seeds.toArray(new String[0]));

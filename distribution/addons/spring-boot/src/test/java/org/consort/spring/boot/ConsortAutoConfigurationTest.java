@@ -232,7 +232,6 @@ class ConsortAutoConfigurationTest {
                 "group.seeds=${SEEDS}",
                 "group.seed=a:1",
                 "group.suspicion.timeout.ms=soon",
-                "group.unlisted.timeout.ms=15000",
                 "group.protocol=raft",
                 "group.ring.resilience=x",
                 "group.quorum.storage=durable",

@@ -23,7 +23,8 @@ class OldAlgorithmsTest {
         active.changed(MEMBERS, MEMBERS, 0);
         assertEquals(4096, accepted(active, 1));
 
-        active.receive(REPLICA, ByteReader.of(new ByteWriter().putByte(1).putLong(128).buffer()), 5001);
+        active.receive(
+                REPLICA, ByteReader.of(new ByteWriter().putByte(1).putLong(128).buffer()), 5001);
 
         assertEquals(128, accepted(active, 5002));
         assertEquals(4096 + 128, state.operations().size());
@@ -36,8 +37,13 @@ class OldAlgorithmsTest {
         assertEquals(1024, accepted(standby, 10));
 
         for (long term : new long[] {6, 7}) {
-            ByteWriter outcome = new ByteWriter().putLong(term).putLong(1).putFlag(false).putBytes(new byte[1]);
-            standby.receive(REPLICA, ByteReader.of(outcome.putLong(10 + term).putBytes(new byte[0]).buffer()), 6000 + term);
+            ByteWriter outcome =
+                    new ByteWriter().putLong(term).putLong(1).putFlag(false).putBytes(new byte[1]);
+            standby.receive(
+                    REPLICA,
+                    ByteReader.of(
+                            outcome.putLong(10 + term).putBytes(new byte[0]).buffer()),
+                    6000 + term);
         }
 
         assertEquals(1, accepted(standby, 7000));

@@ -85,13 +85,6 @@ public record HostSettings(
             "crash.reporter",
             "workers");
 
-    /** Maps the former names of renamed settings to their current names. */
-    private static final Map<String, String> RENAMED = Map.of(
-            "found", "bootstrap",
-            "found.delay.ms", "bootstrap.delay.ms",
-            "found.quorum", "bootstrap.quorum",
-            "inbox.limit.bytes", "submission.limit.bytes");
-
     /** Specifies when a node may bootstrap a group, that is, create it as its first member. */
     public enum Bootstrap {
         /**
@@ -199,19 +192,6 @@ public record HostSettings(
         prefixes.forEach(prefix -> known.add(prefix + ".*"));
         Settings settings = new Settings("group " + group.name(), own);
         SecuritySettings security = SecuritySettings.of(settings);
-        if (own.containsKey("unlisted.timeout.ms")) {
-            throw new IllegalArgumentException("group " + group.name()
-                    + ": 'unlisted.timeout.ms' was removed, because a partition could give a lock two holders and lose"
-                    + " acknowledged writes. Remove it, and choose a contract: consistent (a StatefulSet with a durable"
-                    + " group) or available (a Deployment with policy = last-survivor). See \"Deploy\" in"
-                    + " docs/guide/spring.md");
-        }
-        for (String key : own.keySet()) {
-            if (RENAMED.containsKey(key)) {
-                throw new IllegalArgumentException("group " + group.name() + ": the setting '" + key
-                        + "' was renamed. Use '" + RENAMED.get(key) + "' instead, with the same value");
-            }
-        }
         settings.allow(known);
         View.Policy policy = settings.choice("policy", View.Policy.MAJORITY);
         List<String> members = staticMembers(settings, group, policy);
