@@ -36,7 +36,7 @@ public final class PrivateFile {
                 throw new IllegalArgumentException(
                         "the file " + file + " can be read or changed by other users: " + advice.get());
             }
-            return Files.readString(file, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
+            return ByteOrderMark.strip(Files.readString(file, StandardCharsets.UTF_8));
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException(
                     "the file " + file + " is not UTF-8 text, but perhaps UTF-16 or Latin-1: save it as UTF-8", e);

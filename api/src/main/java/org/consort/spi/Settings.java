@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.consort.internal.ByteOrderMark;
 import org.consort.internal.NameSuggestions;
 import org.consort.internal.Quantities;
 
@@ -17,12 +18,6 @@ import org.consort.internal.Quantities;
  * for an unknown name suggests the most similar known name. Immutable.
  */
 public final class Settings {
-
-    /**
-     * A UTF-8 byte order mark as it appears when a file is decoded as UTF-8, or as ISO 8859-1, which is the encoding of
-     * properties files.
-     */
-    private static final List<String> BYTE_ORDER_MARKS = List.of("\ufeff", "\u00ef\u00bb\u00bf");
 
     private static final List<String> CONTAINER_PREFIXES = List.of(
             ".",
@@ -85,7 +80,7 @@ public final class Settings {
     public Settings allow(List<String> known) {
         List<String> wrong = new ArrayList<>();
         for (String name : new TreeMap<>(values).keySet()) {
-            if (BYTE_ORDER_MARKS.stream().anyMatch(name::startsWith)) {
+            if (ByteOrderMark.begins(name)) {
                 wrong.add("the file begins with a byte order mark: save it as UTF-8 without one");
             } else if (!known.contains(name)) {
                 wrong.add("unknown setting '" + name + "'; closest match: '" + nearest(name, known) + "'");

@@ -12,6 +12,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.consort.internal.ByteOrderMark;
 import org.consort.spi.Settings;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +96,7 @@ public final class ConfigurationText {
         if (text.indexOf('\0') >= 0) {
             return Optional.of("it is not UTF-8 text, but perhaps UTF-16: save it as UTF-8");
         }
-        return text.startsWith("\ufeff") || text.startsWith("\u00ef\u00bb\u00bf")
+        return ByteOrderMark.begins(text)
                 ? Optional.of("it begins with a byte order mark: save it as UTF-8 without one")
                 : Optional.empty();
     }

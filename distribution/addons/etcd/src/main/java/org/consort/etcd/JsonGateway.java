@@ -1,5 +1,6 @@
 package org.consort.etcd;
 
+import com.google.gson.JsonObject;
 import io.grpc.Status;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -93,22 +94,27 @@ final class JsonGateway extends SimpleChannelInboundHandler<FullHttpRequest> {
         call.run(() -> dispatch(call, request));
     }
 
+    private static JsonObject object(String name, String value) {
+        JsonObject object = new JsonObject();
+        object.addProperty(name, value);
+        return object;
+    }
+
     private void dispatch(JsonCall call, FullHttpRequest request) {
         String path = request.uri().split("\\?", 2)[0];
         if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
             throw EtcdError.own(
                     Status.PERMISSION_DENIED, "requests from web pages are refused, because any page could send them");
         } else if (path.equals("/version")) {
-            call.respond(
-                    HttpResponseStatus.OK,
-                    "{\"etcdserver\":\"%s\",\"etcdcluster\":\"%s\"}"
-                            .formatted(ClusterService.VERSION, ClusterService.CLUSTER_VERSION));
+            JsonObject versions = object("etcdserver", ClusterService.VERSION);
+            versions.addProperty("etcdcluster", ClusterService.CLUSTER_VERSION);
+            call.respond(HttpResponseStatus.OK, versions.toString());
         } else if (path.equals("/health")) {
             call.await(
                     isHealthy(hasParameter(request, "serializable", "true")),
                     isHealthy -> call.respond(
                             isHealthy ? HttpResponseStatus.OK : HttpResponseStatus.SERVICE_UNAVAILABLE,
-                            "{\"health\":\"" + isHealthy + "\"}"));
+                            object("health", isHealthy.toString()).toString()));
         } else if (path.equals("/livez")) {
             probe(call, isHealthy(true), "this node has left its group, or needs a restart");
         } else if (path.equals("/readyz")) {

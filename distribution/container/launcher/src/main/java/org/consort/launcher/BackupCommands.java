@@ -17,6 +17,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,6 +30,7 @@ import org.consort.GroupSettings;
 import org.consort.ProtocolStack;
 import org.consort.commands.CommandException;
 import org.consort.commands.CommandLine;
+import org.consort.commands.Json;
 import org.consort.database.Database;
 import org.consort.database.DatabaseSnapshot;
 import org.consort.database.KeyRange;
@@ -273,10 +275,16 @@ public final class BackupCommands {
     }
 
     private void printRow(String table, Row row) {
-        String json = "{\"table\":\"" + table + "\",\"key\":\""
-                + Base64.getEncoder().encodeToString(row.key().bytes()) + "\",\"value\":\""
-                + StandardCharsets.US_ASCII.decode(Base64.getEncoder().encode(row.value())) + "\",\"revision\":"
-                + row.revision() + "}";
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("table", table);
+        fields.put("key", Base64.getEncoder().encodeToString(row.key().bytes()));
+        fields.put(
+                "value",
+                StandardCharsets.US_ASCII
+                        .decode(Base64.getEncoder().encode(row.value()))
+                        .toString());
+        fields.put("revision", row.revision());
+        String json = Json.text(fields);
         out.println(json);
         writtenBytes.addAndGet(json.length());
     }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.charset.spi.CharsetProvider;
 import java.util.Iterator;
 import java.util.List;
+import org.consort.internal.ByteOrderMark;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +54,7 @@ public final class BomCharsetProvider extends CharsetProvider {
     }
 
     private static final class Decoder extends CharsetDecoder {
-        private static final ByteBuffer MARK = StandardCharsets.UTF_8.encode("\ufeff");
+        private static final ByteBuffer MARK = StandardCharsets.UTF_8.encode(ByteOrderMark.TEXT);
 
         private final CharsetDecoder utf8 = StandardCharsets.UTF_8.newDecoder();
         private boolean begun;

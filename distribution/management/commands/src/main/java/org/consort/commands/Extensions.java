@@ -25,8 +25,8 @@ public final class Extensions {
 
     /** The commands that the launcher or the shell runs itself. */
     public static final Set<String> RESERVED_VERBS = Set.of(
-            ("backup completion create demo doctor example exit help log prepare quit restore run sandbox shell start"
-                            + " status stop upgrade version")
+            ("backup completion create demo doctor example exit help log migrate prepare quit restore run sandbox shell"
+                            + " start status stop upgrade version")
                     .split(" "));
 
     private static final String CORE = "the core";

@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +61,12 @@ public final class Json {
         ByteArrayOutputStream out = new ByteArrayOutputStream(256);
         writeInMemory(value, out);
         return out.toByteArray();
+    }
+
+    /** Like {@link #write(Object)}, but returns a string. */
+    @Provisional
+    public static String text(Object value) {
+        return new String(write(value), StandardCharsets.UTF_8);
     }
 
     /**

@@ -23,6 +23,7 @@ import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureArchive;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.FeatureReader;
+import org.consort.internal.ByteOrderMark;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -250,7 +251,7 @@ public final class ArchiveReader implements FeatureReader {
                 throw new IllegalArgumentException(
                         "it has more than " + FeatureDefinition.MAX_JSON_CHARS + " characters: split the feature");
             }
-            return json.replaceFirst("^\ufeff", "");
+            return ByteOrderMark.strip(json);
         } catch (CharacterCodingException e) {
             throw new IllegalArgumentException("it is not UTF-8: save it as UTF-8", e);
         }

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
@@ -201,11 +203,10 @@ record Lifecycle(Path base, Path home) {
         ContainerProcess.await(line.startupWait(0), this::isStartDecided);
         Duration rest = line.startupWait(0).minusNanos(System.nanoTime() - began);
         if (ContainerProcess.in(home).isEmpty()) {
-            System.out.println(
-                    json
-                            ? "{\"running\":false,\"home\":"
-                                    + new String(Json.write(home.toString()), StandardCharsets.UTF_8) + "}"
-                            : "not running in " + home);
+            Map<String, Object> facts = new LinkedHashMap<>();
+            facts.put("running", false);
+            facts.put("home", home.toString());
+            System.out.println(json ? Json.text(facts) : "not running in " + home);
             return CommandException.FAILED;
         }
         String options = (json ? "--json" : "") + (line.has("--local") ? " --local" : "");

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import org.consort.host.kernel.context.MemberContext;
 import org.consort.host.kernel.context.SeedSources;
+import org.consort.internal.ByteOrderMark;
 
 /**
  * Resolves the configured seeds to the addresses at which a node searches for its group. A seed is an address or a
@@ -146,8 +147,7 @@ public final class Discovery {
         }
         // The file is decoded leniently, because editors may add a byte order mark, or save comments in another
         // encoding.
-        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
-                .replaceFirst("^\ufeff", "")
+        return ByteOrderMark.strip(new String(Files.readAllBytes(file), StandardCharsets.UTF_8))
                 .lines()
                 .map(line -> line.replaceFirst("#.*", "").trim())
                 .filter(line -> !line.isEmpty())

@@ -26,6 +26,7 @@ import java.util.zip.ZipOutputStream;
 import org.consort.commands.Json;
 import org.consort.feature.BundleArtifact;
 import org.consort.feature.FeatureDefinition;
+import org.consort.internal.ByteOrderMark;
 
 /**
  * Packs a feature into a ZIP file for a node that cannot read this machine's disk. The file contains the feature's
@@ -116,7 +117,7 @@ final class FeatureZip {
         if (document.length > 3 * FeatureDefinition.MAX_JSON_CHARS) {
             return List.of();
         }
-        String text = new String(document, StandardCharsets.UTF_8).replaceFirst("^\ufeff", "");
+        String text = ByteOrderMark.strip(new String(document, StandardCharsets.UTF_8));
         try {
             return Json.parse(text).get("bundles") instanceof List<?> bundles ? bundles : List.of();
         } catch (IllegalArgumentException e) {
