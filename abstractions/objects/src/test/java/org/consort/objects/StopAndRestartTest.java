@@ -24,6 +24,7 @@ import org.consort.junit.ConsortExtension;
 import org.consort.processes.Await;
 import org.consort.processes.NodeProcess;
 import org.consort.processes.Program;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -101,6 +102,7 @@ class StopAndRestartTest {
         return token;
     }
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     @DisabledOnOs(value = OS.WINDOWS, disabledReason = "there is no SIGTERM")

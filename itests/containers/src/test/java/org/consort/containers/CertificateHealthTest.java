@@ -15,6 +15,7 @@ import org.consort.Node;
 import org.consort.NodeSettings;
 import org.consort.processes.Program;
 import org.consort.testkit.transport.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class CertificateHealthTest {
     @TempDir
     private Path folder;
 
+    @Tag("full")
     @Test
     void node_whose_certificate_expires_soon_is_ready_but_not_healthy() throws Exception {
         Path password = Files.writeString(Files.createTempFile(folder, "password", ""), "changeit");

@@ -43,6 +43,7 @@ import org.consort.memory.Region;
 import org.consort.memory.Session;
 import org.consort.service.Services;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -211,6 +212,7 @@ class FailedRequestsTest {
         requests.forEach(request -> assertNotJoined(failure(NotExecutedException.class, request)));
     }
 
+    @Tag("full")
     @Test
     void synchronous_calls_before_the_first_join_fail_with_a_hint_to_wait_for_joined() {
         Group group = neverJoined();

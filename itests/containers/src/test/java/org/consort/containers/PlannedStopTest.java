@@ -30,6 +30,7 @@ class PlannedStopTest {
         TestHome.destroy(List.of(home));
     }
 
+    @Tag("full")
     @Test
     void stop_keeps_the_rows_unless_it_is_asked_to_drop_them() throws Exception {
         home.run("stop").expect(0);

@@ -28,6 +28,7 @@ class RefreshTest extends ContainerFixture {
     private final List<EmbeddedContainer> members = new ArrayList<>();
     private final List<String> refreshed = new ArrayList<>();
 
+    @Tag("full")
     @Test
     void a_sole_member_keeps_its_data_when_all_of_consort_is_refreshed() throws Exception {
         start("a");

@@ -40,6 +40,7 @@ class ServicesGuideTest {
         }
     }
 
+    @Tag("full")
     @Test
     void second_release_of_the_shop_example_keeps_the_orders_taken_by_the_first_release() throws Exception {
         install(firstRelease());

@@ -16,6 +16,7 @@ import org.consort.testkit.sim.Fault;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +98,7 @@ class CrashReportsTest {
     /**
      * The members may receive the joiner's crash report before they have installed the view that contains the joiner.
      */
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void group_continues_if_a_joiner_crashes_or_leaves_while_it_is_being_admitted(boolean crashes) {

@@ -23,6 +23,7 @@ import org.consort.Receipt;
 import org.consort.host.HostInternals;
 import org.consort.host.base.wire.FrameKind;
 import org.consort.testkit.sim.SentFrame;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FailureTest extends Scenarios {
@@ -252,6 +253,7 @@ class FailureTest extends Scenarios {
         assertWarnsOnceAMinute("give each node a unique name");
     }
 
+    @Tag("full")
     @Test
     void a_node_with_another_secret_warns_once_a_minute() {
         cluster.seeds("a", "b");

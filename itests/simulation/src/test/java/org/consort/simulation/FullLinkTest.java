@@ -53,18 +53,12 @@ class FullLinkTest {
     @CsvSource({
         // protocol, members, senders, Mbit/s, message size, level, seconds, minimum share of the theoretical
         // throughput, maximum median ms for a small write
-        "ring,   3, 3,   20,   32000, ATOMIC,      60, 0.85,  400",
         "ring,   3, 3,  100,   32000, ATOMIC,       5, 0.9,   100",
-        "ring,   3, 3, 1000,   32000, ATOMIC,       1, 0.8,   100",
         "ring,   3, 3,   50,    8000, BEST_EFFORT,  5, 0.9,   150",
-        "ring,   3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2000",
         "ring,   5, 1,  100,   32000, ATOMIC,       5, 0.85,  100",
         "ring,   5, 1,   20,   32000, ATOMIC,       5, 0.85,  300",
-        "quorum, 3, 3,   20,   32000, ATOMIC,      60, 0.9,   400",
         "quorum, 3, 3,  100,   32000, ATOMIC,       5, 0.9,   100",
-        "quorum, 3, 3, 1000,   32000, ATOMIC,       1, 0.9,   100",
         "quorum, 3, 2,   50,    8000, RELIABLE,     5, 0.9,   150",
-        "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
         "quorum, 3, 3,   20,   32768, RELIABLE,    10, 0.9,   500"
     })
     void saturated_links_cause_no_lease_expiry_leader_change_or_exclusion(
@@ -105,13 +99,19 @@ class FullLinkTest {
     @Tag("full")
     @ParameterizedTest
     @CsvSource({
+        "ring,   3, 3,   20,   32000, ATOMIC,      60, 0.85,  400",
+        "ring,   3, 3, 1000,   32000, ATOMIC,       1, 0.8,   100",
+        "ring,   3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2000",
+        "quorum, 3, 3,   20,   32000, ATOMIC,      60, 0.9,   400",
+        "quorum, 3, 3, 1000,   32000, ATOMIC,       1, 0.9,   100",
+        "quorum, 3, 3,   20, 1000000, ATOMIC,      20, 0.8,  2500",
         "ring,   5, 5,   20,   32000, ATOMIC,      10, 0.85,  700",
         "quorum, 5, 5,   20,   32000, ATOMIC,      10, 0.9,  2000",
         "quorum, 5, 5,   20,  128000, ATOMIC,      10, 0.9,  2000",
         "quorum, 7, 7,   20,   32000, ATOMIC,      10, 0.9,  2500",
         "ring,   7, 7,   20,  128000, ATOMIC,      10, 0.8,  1200"
     })
-    void saturated_links_cause_no_lease_expiry_leader_change_or_exclusion_with_5_or_7_senders(
+    void saturated_links_cause_no_lease_expiry_leader_change_or_exclusion_in_longer_runs(
             String protocol,
             int members,
             int senders,
@@ -125,6 +125,7 @@ class FullLinkTest {
                 protocol, members, senders, mbits, size, level, seconds, share, writeMillis);
     }
 
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({"ring, up", "quorum, up", "quorum, down"})
     void member_on_a_slow_link_does_not_throttle_the_other_members(String protocol, String direction) {
@@ -146,6 +147,7 @@ class FullLinkTest {
         assertTrue(bytes / 5 > 10 * 2 * MBIT, users::toString);
     }
 
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({"0", "5000"})
     void senders_that_start_on_saturated_links_cause_no_pause_as_long_as_a_lease(long apartMillis) {
@@ -161,6 +163,7 @@ class FullLinkTest {
         assertTrue(users.stream().allMatch(user -> user.longestSilenceMillis < LEASE_MILLIS), users::toString);
     }
 
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({
         "ring,   128000, ATOMIC",

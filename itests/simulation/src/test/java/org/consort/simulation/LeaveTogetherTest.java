@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.consort.testkit.sim.NetworkConditions;
 import org.consort.testkit.sim.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -20,6 +21,7 @@ class LeaveTogetherTest {
     /** Allows for an election, and is far below the timeouts for suspicion and for leaving. */
     private static final long LIMIT_MILLIS = 500;
 
+    @Tag("full")
     @ParameterizedTest
     @CsvSource({"ring, false", "quorum, false", "quorum, true"})
     void no_member_waits_for_a_timeout(String protocol, boolean isDurable) {

@@ -119,6 +119,7 @@ class QuorumSeedsTest {
         seeds.forEach(QuorumRuns.TRANSPORTS::pass);
     }
 
+    @Tag("full")
     @Test
     void encrypted_group_violates_no_property_under_random_protocol_and_transport_changes() {
         Seeds.fixed(100).forEach(QuorumRuns.GUARDED::pass);

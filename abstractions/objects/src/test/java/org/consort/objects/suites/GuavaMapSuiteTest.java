@@ -11,6 +11,7 @@ import junit.framework.TestSuite;
 import org.consort.junit.ConsortExtension;
 import org.consort.objects.DistributedMap;
 import org.junit.internal.runners.JUnit38ClassRunner;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ class GuavaMapSuiteTest {
     @RegisterExtension
     final ConsortExtension consort = ConsortExtension.withMembers(1);
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void distributed_map_passes_the_concurrent_map_contract_tests(boolean isLocal) {

@@ -19,6 +19,7 @@ import org.consort.service.ServiceInfo;
 import org.consort.service.ServiceSpec;
 import org.consort.service.Services;
 import org.consort.services.machine.Inventory.Warehouse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -281,6 +282,7 @@ class ReleasesTest extends InventoryFixture {
         assertHealthy();
     }
 
+    @Tag("full")
     @ParameterizedTest
     @ValueSource(strings = {"active", "hot-standby"})
     void node_whose_release_cannot_load_the_state_is_unready_but_keeps_its_copy_of_the_state(String with) {

@@ -22,6 +22,7 @@ import org.consort.Outcome;
 import org.consort.service.ServiceInvocationException;
 import org.consort.service.ServiceSpec;
 import org.consort.services.machine.Inventory.Warehouse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -117,6 +118,7 @@ class StateSizeTest extends InventoryFixture {
         assertHealthy();
     }
 
+    @Tag("full")
     @Test
     void growing_state_raises_a_condition_before_it_reaches_the_memory_limit() {
         cluster.stateLimitBytes = 48L * MIB;

@@ -26,6 +26,7 @@ import org.consort.objects.DistributedMap;
 import org.consort.processes.Await;
 import org.consort.service.Replicated;
 import org.consort.service.Services;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Execution;
@@ -44,6 +45,7 @@ class RatisGroupTest {
         String greet(String name);
     }
 
+    @Tag("full")
     @Test
     void counter_keeps_its_value_through_a_leader_kill_a_late_join_a_leave_and_a_switch_from_ratis() {
         consort.group("a").admin().changeStack(RATIS).join();

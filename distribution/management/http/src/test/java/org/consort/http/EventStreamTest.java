@@ -22,6 +22,7 @@ import org.consort.Outcome;
 import org.consort.Receipt;
 import org.consort.View;
 import org.consort.testkit.abstraction.StubGroup;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which events a stream client receives, and when they are flushed. */
@@ -133,6 +134,7 @@ class EventStreamTest {
         assertEquals(Optional.empty(), events.positionAfter(new Receipt(1, 184)), "views may be missing after it");
     }
 
+    @Tag("full")
     @Test
     void slow_client_is_notified_of_the_gap_and_continues_with_later_events() throws Exception {
         completeFrom(1);

@@ -42,6 +42,7 @@ class ProbesTest {
         return context.getBean(ApplicationAvailability.class).getLivenessState();
     }
 
+    @Tag("full")
     @Test
     void blocked_instance_stays_up_and_live_and_its_endpoint_can_force_the_group_to_continue(@TempDir Path folder)
             throws IOException {

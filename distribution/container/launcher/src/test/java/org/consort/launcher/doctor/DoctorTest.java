@@ -34,6 +34,7 @@ import org.consort.spi.transport.TransportFactory;
 import org.consort.testkit.transport.Await;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -310,6 +311,7 @@ class DoctorTest {
         assertFinds("denies this node access", "same 'security'");
     }
 
+    @Tag("full")
     @Test
     void names_an_expired_certificate_instead_of_blaming_the_secrets() throws Exception {
         Path password = Files.writeString(Files.createTempFile(home, "password", ""), "changeit");

@@ -166,6 +166,7 @@ class AbsenceTest {
         assertEquals("42\n", get(scheduler.output("long")).orElseThrow().text());
     }
 
+    @Tag("full")
     @Test
     void stopping_a_member_while_the_group_is_blocked_uses_no_job_attempt_even_if_it_returns_late() throws Exception {
         open(Duration.ofHours(1));

@@ -42,6 +42,7 @@ import org.consort.scheduler.node.CheckpointRow.Manifest;
 import org.consort.spi.Settings;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -437,6 +438,7 @@ class SchedulerTest {
                 get(members.at(1).output(sent.id())).orElseThrow().text());
     }
 
+    @Tag("full")
     @Test
     void oldest_finished_jobs_are_removed_when_the_history_limit_is_exceeded() {
         int jobs = KEPT + 30;
