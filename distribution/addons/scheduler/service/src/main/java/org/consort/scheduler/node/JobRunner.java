@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -28,7 +27,6 @@ import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.View;
 import org.consort.database.CommitResult;
-import org.consort.database.DatabaseError;
 import org.consort.database.RowEvent;
 import org.consort.database.Transaction;
 import org.consort.database.WatchListener;
@@ -68,7 +66,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private static final long POLL_MILLIS = 1000;
 
     private static final long CLOSE_SECONDS = 5;
-    private static final int NAMED_JOBS = 5;
 
     private final JobSlot.Context context;
     private final Group group;
@@ -77,6 +74,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final Declines declines;
     private final Absences absences;
     private final JobProgress progress;
+    private final JobTransitions transitions;
+    private final JobTrust trust;
     private final RemoteShellServer shell;
     private final Timers timers;
     private final Duties duties;
@@ -94,17 +93,11 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     private final JobBoard board = new JobBoard(this::hasFiles);
     private final Map<String, JobSlot> slots = new ConcurrentHashMap<>();
 
-    /** The job revisions for which a transition has been requested. At most one request is made for each revision. */
-    private final Set<Long> asked = new HashSet<>();
-
     /**
      * The attempts that this member has requested with an unknown outcome, so that the group may have assigned them to
      * this member. Their commands have not run.
      */
     private final Map<String, Job.Attempt> unanswered = new HashMap<>();
-
-    /** The ids of the queued jobs that this member would have taken if the jobs had valid signatures. */
-    private final Set<String> held = new ConcurrentSkipListSet<>();
 
     /** The ids of the jobs whose folder may contain an attempt's result that the group has not recorded yet. */
     private final Set<String> unreported;
@@ -134,6 +127,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         this.capacity = capacity;
         this.timers = new Timers("consort-" + group.name() + "-scheduler");
         this.thread = task -> timers.after(0, FullHeap.retrying(task));
+        this.transitions = new JobTransitions(context, thread);
+        this.trust = new JobTrust(context, progress, transitions);
         timers.every(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS), this::poll);
         wake();
         stopBeforeLeaving();
@@ -231,7 +226,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     @Override
     public void compacted(long after, long to) {
         thread.execute(() -> {
-            asked.clear();
+            transitions.allowAll();
             board.replaceAll(table.known());
             wake();
         });
@@ -242,7 +237,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         thread.execute(() -> {
             // Reconsider the queued jobs, because a job that was refused earlier may be allowed to start in the new
             // view.
-            board.in(QUEUED).forEach(queued -> asked.remove(queued.revision()));
+            board.in(QUEUED).forEach(transitions::allow);
             wake();
         });
     }
@@ -305,7 +300,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         mayHaveLostReplies |= heap.hasFilledAgain();
         if (mayHaveLostReplies) {
             board.replaceAll(table.known());
-            asked.clear();
+            transitions.allowAll();
             offering = Optional.empty();
             declines.forgetChecks();
             for (JobSlot slot : slots.values()) {
@@ -324,7 +319,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         if (before.filter(known -> known.revision() >= revision).isPresent()) {
             return;
         }
-        before.ifPresent(known -> asked.remove(known.revision()));
+        before.ifPresent(transitions::allow);
         Optional<VersionedJob> now = event.row().flatMap(JobTable::version);
         now.ifPresentOrElse(board::put, () -> board.remove(id));
     }
@@ -360,14 +355,11 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     .removeIf(id -> board.get(id)
                             .filter(known -> !known.job().state().isFinal())
                             .isEmpty());
-            held.removeIf(id -> board.get(id)
-                    .filter(known -> known.job().state() == QUEUED)
-                    .flatMap(known -> progress.hold(known.job()))
-                    .isEmpty());
+            trust.retain(board);
             board.in(RUNNING).forEach(running -> follow(running, view));
             unreported.removeIf(this::reportLate);
             view.member(name).filter(self -> self.id().equals(group.self())).ifPresent(self -> startJobs(self));
-            forgetOldest();
+            transitions.forget(board.excessHistory(capacity.history()));
             if (table.tablesExist()) {
                 table.signatures().renewIfDue();
             }
@@ -406,7 +398,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         Optional<VersionedJob> known = table.awaitingReport(id).filter(each -> isOurs(each.job()));
         Optional<AttemptResult> result = known.flatMap(each -> context.folders().read(each.job()));
         Optional<Job> next = result.flatMap(how -> how.late(known.orElseThrow().job(), JobTable.now()));
-        next.ifPresent(end -> record(known.orElseThrow(), end, result.orElseThrow()));
+        next.ifPresent(end -> transitions.record(known.orElseThrow(), end, result.orElseThrow()));
         return next.isEmpty();
     }
 
@@ -430,9 +422,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     JobLifecycle.missed(job, JobTable.now())
                             .filter(any -> group.spi().isOperator(name));
             };
-            next.ifPresent(end -> change(running, end, Optional.empty()));
+            next.ifPresent(end -> transitions.change(running, end, Optional.empty()));
         } else if (slot == null) {
-            record(running, endOf(job));
+            transitions.record(running, endOf(job));
         } else if (slot.hasBegun()
                 && JobLifecycle.isRunning(
                         job, slot.job().attempt().orElseThrow().token())) {
@@ -440,7 +432,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 slot.cancel();
             }
             followRanks(slot, attempt, view);
-            slot.result().ifPresent(result -> record(running, result));
+            slot.result().ifPresent(result -> transitions.record(running, result));
         }
     }
 
@@ -493,11 +485,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
      * about to stop. May be called from any thread.
      */
     Optional<String> heldJobs() {
-        List<String> ids = held.stream().limit(NAMED_JOBS).toList();
-        return ids.isEmpty()
-                ? stopCheck.notice()
-                : Optional.of("holds queued jobs that none of its secrets has signed, " + held.size() + " in all: "
-                        + ids + ". See 'consort job list'. Submit your own jobs again, and cancel the others");
+        return trust.heldJobs().or(stopCheck::notice);
     }
 
     /**
@@ -574,7 +562,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         written.thenAcceptAsync(
                 reply -> {
                     offering = Optional.empty();
-                    if (isAnswered(reply)) {
+                    if (JobTransitions.isAnswered(reply)) {
                         wake();
                     }
                 },
@@ -592,7 +580,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             if (before.isEmpty() || before.get().isFinal() && before.get() != Job.State.SUCCEEDED) {
                 String why = "job '" + id + "', which it depends on, is "
                         + before.map(Job.State::toString).orElse("forgotten");
-                change(queued, JobLifecycle.skipped(job, why, JobTable.now()), Optional.empty());
+                transitions.change(queued, JobLifecycle.skipped(job, why, JobTable.now()), Optional.empty());
                 return false;
             } else if (before.get() != Job.State.SUCCEEDED) {
                 return false;
@@ -602,7 +590,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
     }
 
     private boolean mayAsk(VersionedJob queued) {
-        return !slots.containsKey(queued.id()) && !asked.contains(queued.revision());
+        return !slots.containsKey(queued.id()) && !transitions.isAsked(queued);
     }
 
     /**
@@ -616,49 +604,9 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                 && (spec.checkpoint().isEmpty()
                         || spec.ranks() > 1
                         || group.spi().isOperator(name))
-                && isAuthorized(queued, group.view())
-                && isTrusted(queued)
+                && trust.allows(queued)
                 && !declines.declines(spec, progress.needs(queued.job()))
                 && progress.obstacle(queued.job(), offers).isEmpty();
-    }
-
-    private boolean isTrusted(VersionedJob queued) {
-        boolean isTrusted = progress.hold(queued.job()).isEmpty();
-        if (isTrusted) {
-            held.remove(queued.id());
-        } else if (table.isLatest(queued)) {
-            held.add(queued.id());
-        }
-        return isTrusted;
-    }
-
-    /**
-     * Returns true if the job was submitted by an operator and may be started. A job that this member refuses stays
-     * queued, because the list of operators is a local setting and other members may accept the job.
-     */
-    private boolean isAuthorized(VersionedJob queued, View view) {
-        Optional<String> refusal = refusal(queued.job(), view);
-        if (refusal.isPresent() && table.isLatest(queued)) {
-            asked.add(queued.revision());
-            LOG.warn(
-                    "group={} job={} does not run here: {}. Cancel it, and submit it at an operator",
-                    group.name(),
-                    queued.id(),
-                    refusal.get());
-        }
-        return refusal.isEmpty();
-    }
-
-    private Optional<String> refusal(Job job, View view) {
-        Optional<String> submitter = table.submitter(job.spec()).map(MemberId::name);
-        if (submitter.isEmpty()) {
-            return Optional.of("it was written without the scheduler");
-        } else if (!group.spi().isOperator(submitter.get())) {
-            return Optional.of("its submitter '" + submitter.get() + "' is not in security.operators");
-        }
-        return table.attempts().allowStart(job, view, group.spi()::isOperator)
-                ? Optional.empty()
-                : Optional.of("it was queued again, but the log does not show that its earlier attempts were lost");
     }
 
     /**
@@ -673,7 +621,8 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
         Job mine = JobLifecycle.begun(queued.job(), self, placement, JobTable.now());
         JobSlot slot = new JobSlot(mine, context);
         slots.put(queued.id(), slot);
-        change(queued, mine, Optional.empty(), conditions)
+        transitions
+                .change(queued, mine, Optional.empty(), conditions)
                 .thenAcceptAsync(
                         reply -> {
                             if (!(reply instanceof Outcome.Done<CommitResult> done)) {
@@ -684,13 +633,13 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                                 if (mine.spec().ranks() > 1) {
                                     // Allow another request for the same revision, because the conflict may have been
                                     // caused by a changed offer rather than a changed job.
-                                    asked.remove(queued.revision());
+                                    transitions.allow(queued);
                                 }
                             } else if (slots.get(queued.id()) == slot) {
                                 slot.begin(done.value().revision())
                                         .thenAcceptAsync(result -> ended(mine, result), thread);
                             }
-                            if (isAnswered(reply)) {
+                            if (JobTransitions.isAnswered(reply)) {
                                 wake();
                             }
                         },
@@ -707,77 +656,6 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     result.status().why());
             declines.failed(progress.needs(job), result.status().why().replaceFirst("^declined by \\S+ ", ""));
         }
-    }
-
-    private static Optional<JobOutput> finalOutput(Job next, AttemptResult result) {
-        return next.state().isFinal() ? Optional.of(result.status().output()) : Optional.empty();
-    }
-
-    private Transaction.Builder keepFiles(Job next, AttemptResult result) {
-        return table.keepFiles(next, result, context.replicator().members());
-    }
-
-    private void record(VersionedJob running, AttemptResult result) {
-        record(running, result.next(running.job(), JobTable.now()), result);
-    }
-
-    private void record(VersionedJob running, Job end, AttemptResult result) {
-        change(running, end, finalOutput(end, result), keepFiles(end, result))
-                .thenAcceptAsync(
-                        reply -> {
-                            if (reply.isRejected(DatabaseError.QUOTA)) {
-                                // The database is full. The result is more important than the output, so write the
-                                // result without the output.
-                                LOG.warn(
-                                        "group={} job={} its output is not kept: {}",
-                                        group.name(),
-                                        running.id(),
-                                        reply);
-                                change(running, end, Optional.empty(), keepFiles(end, result));
-                            }
-                        },
-                        thread);
-    }
-
-    private void forgetOldest() {
-        List<VersionedJob> old = board.excessHistory(capacity.history());
-        List<Long> revisions = old.stream().map(VersionedJob::revision).toList();
-        if (asked.addAll(revisions)) {
-            table.forget(old).thenRunAsync(() -> revisions.forEach(asked::remove), thread);
-        }
-    }
-
-    /**
-     * Requests a state transition of a job, at most once for each revision of the job. If the request is refused, for
-     * example because the group is busy or blocked, a later check may request it again.
-     */
-    private CompletableFuture<Outcome<CommitResult>> change(VersionedJob was, Job next, Optional<JobOutput> output) {
-        return change(was, next, output, Transaction.builder());
-    }
-
-    private CompletableFuture<Outcome<CommitResult>> change(
-            VersionedJob was, Job next, Optional<JobOutput> output, Transaction.Builder conditions) {
-        if (!asked.add(was.revision())) {
-            return new CompletableFuture<>();
-        }
-        return table.replace(was, next, output, conditions)
-                .thenApplyAsync(
-                        reply -> {
-                            LOG.debug("job={} {} → {}: {}", was.id(), was.job().state(), next.state(), reply);
-                            if (!isAnswered(reply)) {
-                                asked.remove(was.revision());
-                            }
-                            return reply;
-                        },
-                        thread);
-    }
-
-    /**
-     * Returns true if the reply means that the job now has a new revision, written either by this member or by another
-     * member that was faster.
-     */
-    private static boolean isAnswered(Outcome<CommitResult> reply) {
-        return reply.isDone() || reply.isRejected(DatabaseError.CONFLICT);
     }
 
     /** Returns the output so far of a job that runs at this member. May be called from any thread. */
@@ -836,7 +714,7 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
             slots.forEach((id, slot) -> table.known(id)
                     .filter(known -> known.job().state() == RUNNING && isOurs(known.job()))
                     .filter(known -> slot.isOpenIn(known) && !slot.hasProcesses())
-                    .ifPresent(running -> reportStopped(running, slot)));
+                    .ifPresent(running -> transitions.recordStopped(running, slot)));
         } catch (NotExecutedException e) {
             LOG.warn(
                     "group={} the scheduler can't report that it has ended its jobs {}: start it again",
@@ -844,24 +722,5 @@ final class JobRunner implements WatchListener, GroupListener, AutoCloseable {
                     slots.keySet(),
                     e);
         }
-    }
-
-    private void reportStopped(VersionedJob running, JobSlot slot) {
-        Job job = running.job();
-        String why = "member " + name + " was stopped";
-        AttemptResult result = slot.outcomeSoFar()
-                .orElse(AttemptResult.of(
-                        slot.hasBegun() ? AttemptResult.Cause.HAND_OVER : AttemptResult.Cause.DECLINED, why));
-        Job next = result.next(running.job(), JobTable.now());
-        table.replace(running, next, finalOutput(next, result), keepFiles(next, result))
-                .thenAccept(reply -> {
-                    if (!isAnswered(reply)) {
-                        LOG.warn(
-                                "group={} job={} was ended, but is listed as running until this node leaves or starts its scheduler again: {}",
-                                group.name(),
-                                job.id(),
-                                reply);
-                    }
-                });
     }
 }
