@@ -7,7 +7,6 @@ import org.consort.View;
  * Creates and interprets the IDs of {@linkplain View#timeline timelines}. The upper six bits of an ID count how often
  * the group was forced. To applications, an ID is opaque.
  */
-@Provisional
 public final class Timelines {
 
     private static final int FORCES_SHIFT = 58;
@@ -19,6 +18,7 @@ public final class Timelines {
      * Returns how often the group had been forced when this timeline began. When members of two timelines reconnect,
      * the timeline with the greater count takes precedence.
      */
+    @Provisional
     public static int forces(long timeline) {
         return (int) (timeline >>> FORCES_SHIFT);
     }
@@ -27,6 +27,7 @@ public final class Timelines {
      * Returns the time at which a timeline began, in milliseconds since 1970. The result is meaningless for a timeline
      * that was started by one side of a partition under {@link View.Policy#LAST_SURVIVOR}.
      */
+    @Provisional
     public static long startMillis(long timeline) {
         return (timeline & DRAWN) >>> Short.SIZE;
     }
@@ -39,6 +40,7 @@ public final class Timelines {
      *
      * @param previousTimeline 0 if there was none
      */
+    @Provisional
     public static boolean restartsAfter(View view, long previousTimeline) {
         long timeline = view.timeline();
         boolean isSide = view.number() > 1
@@ -60,6 +62,7 @@ public final class Timelines {
      *
      * @throws IllegalStateException if the force count would overflow; the group must then be bootstrapped again
      */
+    @Provisional
     public static long forced(long timeline, long drawn) {
         if (forces(timeline) == forces(~0L)) {
             throw new IllegalStateException("a timeline can be forced at most " + forces(timeline) + " times");

@@ -15,9 +15,9 @@ import org.consort.spi.transport.Channel;
  * A wrapper around a protocol's context that forwards the protocol's calls, but suppresses deliveries and other events
  * once it is shut. A stopped protocol can thus keep sending frames, so that other members can recover missing blocks,
  * without delivering anything. This is an optional helper for authors of protocols. A method of an optional interface
- * throws {@link IllegalStateException} if the wrapped context does not implement that interface.
+ * throws {@link IllegalStateException} if the wrapped context does not implement that interface. Those interfaces and
+ * their methods are provisional.
  */
-@Provisional
 public final class GatedContext implements VotingContext, BypassContext, EngineContext {
 
     private final ProtocolContext context;
@@ -32,6 +32,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     }
 
     /** Wraps a context, and also passes each delivered block to an observer. The wrapper starts open. */
+    @Provisional
     public GatedContext(ProtocolContext context, Consumer<Block> delivered) {
         this.context = context;
         this.delivered = delivered;
@@ -67,6 +68,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
      *
      * @throws IllegalStateException if the host provides no disk
      */
+    @Provisional
     public DurableContext durable() {
         return as(DurableContext.class);
     }
@@ -137,6 +139,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     }
 
     @Override
+    @Provisional
     public void includes(MemberId member) {
         if (!shut) {
             as(BypassContext.class).includes(member);
@@ -144,6 +147,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     }
 
     @Override
+    @Provisional
     public void bypassed(List<MemberId> members) {
         if (!shut) {
             as(BypassContext.class).bypassed(members);
@@ -151,6 +155,7 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     }
 
     @Override
+    @Provisional
     public void collected(Tally tally) {
         if (!shut) {
             as(VotingContext.class).collected(tally);
@@ -182,11 +187,13 @@ public final class GatedContext implements VotingContext, BypassContext, EngineC
     }
 
     @Override
+    @Provisional
     public void wakeUp() {
         as(EngineContext.class).wakeUp();
     }
 
     @Override
+    @Provisional
     public Path createTempDirectory() throws IOException {
         return as(EngineContext.class).createTempDirectory();
     }

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Map;
 import org.consort.Member;
 import org.consort.MemberId;
-import org.consort.Provisional;
 import org.consort.spi.ByteReader;
 import org.consort.spi.Frame;
 import org.consort.spi.MalformedException;
@@ -15,7 +14,6 @@ import org.consort.spi.MalformedException;
  * addresses | properties}. An id is {@code name | incarnation 8}. Addresses and properties are {@code count 4 | { name
  * | value }}. A string is a 4-byte length, followed by its bytes in UTF-8.
  */
-@Provisional
 public final class MemberCodec {
 
     /** The minimum size of an encoded member, in bytes. */

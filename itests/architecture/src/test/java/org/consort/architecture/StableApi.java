@@ -12,6 +12,7 @@ import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,7 +34,7 @@ final class StableApi {
     }
 
     private void add(Class<?> type) {
-        if (isStable(type, type.getModifiers()) && !type.getPackage().isAnnotationPresent(Provisional.class)) {
+        if (isStable(type, type.getModifiers())) {
             types.add(type);
             Stream.of(type.getDeclaredClasses()).forEach(this::add);
         }
@@ -42,6 +43,14 @@ final class StableApi {
     private static boolean isStable(AnnotatedElement element, int modifiers) {
         return (Modifier.isPublic(modifiers) || Modifier.isProtected(modifiers))
                 && !element.isAnnotationPresent(Provisional.class);
+    }
+
+    boolean contains(String typeName) {
+        return types.stream().anyMatch(type -> type.getName().equals(typeName));
+    }
+
+    boolean contains(Member member) {
+        return types.contains(member.getDeclaringClass()) && isStable((AnnotatedElement) member, member.getModifiers());
     }
 
     int typeCount() {
@@ -65,6 +74,27 @@ final class StableApi {
         return lines;
     }
 
+    /** The lines of {@link #signatures} that are missing from other such lines, each with the name of its type. */
+    static Set<String> missing(List<String> lines, List<String> from) {
+        Set<String> missing = qualified(lines);
+        missing.removeAll(qualified(from));
+        return missing;
+    }
+
+    private static Set<String> qualified(List<String> lines) {
+        Set<String> qualified = new LinkedHashSet<>();
+        String type = "";
+        for (String line : lines) {
+            if (line.startsWith(" ")) {
+                qualified.add(type + "." + line.strip());
+            } else if (!line.startsWith("#")) {
+                qualified.add(line);
+                type = line.replaceFirst(".*?(org\\.consort[\\w.]*).*", "$1");
+            }
+        }
+        return qualified;
+    }
+
     /** The stable signatures that mention a type of Consort that is not stable. */
     List<String> leaks() {
         List<String> leaks = new ArrayList<>();
@@ -83,8 +113,7 @@ final class StableApi {
         return mentioned
                 .flatMap(type -> Stream.of(type.getTypeName().split("[^\\w.$]+")))
                 .filter(name -> name.startsWith("org.consort."))
-                .filter(name ->
-                        types.stream().noneMatch(stable -> stable.getName().equals(name)))
+                .filter(name -> !contains(name))
                 .distinct();
     }
 
@@ -126,7 +155,21 @@ final class StableApi {
     private static Stream<Type> supertypes(Class<?> type) {
         Stream<Type> superclass =
                 type.isEnum() || type.isRecord() ? Stream.empty() : Stream.ofNullable(type.getGenericSuperclass());
-        return Stream.concat(superclass, Stream.of(type.getGenericInterfaces())).filter(each -> each != Object.class);
+        Stream<Type> interfaces = Stream.of(type.getGenericInterfaces());
+        if (Modifier.isFinal(type.getModifiers())) {
+            interfaces = interfaces.flatMap(StableApi::withoutProvisional).distinct();
+        }
+        return Stream.concat(superclass, interfaces).filter(each -> each != Object.class);
+    }
+
+    /**
+     * Replaces a provisional interface with the interfaces that it extends. A final class may implement one without
+     * promising it, because no subclass inherits its methods.
+     */
+    private static Stream<Type> withoutProvisional(Type implemented) {
+        return implemented instanceof Class<?> type && type.isAnnotationPresent(Provisional.class)
+                ? Stream.of(type.getGenericInterfaces()).flatMap(StableApi::withoutProvisional)
+                : Stream.of(implemented);
     }
 
     private static String declaration(Class<?> type) {

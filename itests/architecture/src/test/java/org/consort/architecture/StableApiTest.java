@@ -6,15 +6,14 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.consort.architecture.planted.Leaking;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,11 +23,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class StableApiTest {
     private static final int TYPE_LIMIT = 200;
-    private static final String RECORDED = "api/stable-api.txt";
-    private static final String ACTUAL = "itests/architecture/target/stable-api.txt";
     private static final String DESCRIPTOR = "src/main/module/module-info.java";
 
-    private final StableApi api = new StableApi(exportedTypes());
+    private final StableApi api = new StableApi(PromisedTypes.stable());
 
     @Test
     void at_most_200_types_belong_to_the_stable_api() {
@@ -45,14 +42,25 @@ class StableApiTest {
 
     @Test
     void stable_api_signatures_match_the_recorded_signature_file() throws IOException {
+        assertRecorded(new StableApi(PromisedTypes.stableInCore()), "api/stable-api.txt");
+    }
+
+    @Test
+    @EnabledIf("org.consort.architecture.Repository#hasAddons")
+    void stable_signatures_of_the_addons_match_their_recorded_signature_file() throws IOException {
+        assertRecorded(new StableApi(PromisedTypes.stableInAddons()), Module.ADDONS + "/stable-api.txt");
+    }
+
+    private static void assertRecorded(StableApi part, String file) throws IOException {
         List<String> actual = new ArrayList<>();
         actual.add("# The stable API, checked by StableApiTest. See docs/reference/compatibility.md.");
-        actual.add("# " + api.typeCount() + " types, " + api.methodCount() + " methods");
-        actual.addAll(api.signatures());
-        List<String> recorded = Files.readAllLines(Repository.root().resolve(RECORDED));
+        actual.add("# " + part.typeCount() + " types, " + part.methodCount() + " methods");
+        actual.addAll(part.signatures());
+        List<String> recorded = Files.readAllLines(Repository.root().resolve(file));
 
         if (!actual.equals(recorded)) {
-            Files.write(Repository.root().resolve(ACTUAL), actual);
+            String copy = "itests/architecture/target/" + file.replace('/', '-');
+            Files.write(Repository.root().resolve(copy), actual);
             fail("""
                     The stable API differs from %1$s.
                     Removed, which breaks released programs:
@@ -60,7 +68,7 @@ class StableApiTest {
                     Added, which later releases have to keep unless it is marked @Provisional:
                     %4$s
                     If that is intended, record the signatures again from the root of the repository:
-                        cp %2$s %1$s""".formatted(RECORDED, ACTUAL, missing(recorded, actual), missing(actual, recorded)));
+                        cp %2$s %1$s""".formatted(file, copy, missing(recorded, actual), missing(actual, recorded)));
         }
     }
 
@@ -99,51 +107,7 @@ class StableApiTest {
     }
 
     private static String missing(List<String> lines, List<String> from) {
-        Set<String> missing = qualified(lines);
-        missing.removeAll(qualified(from));
+        Set<String> missing = StableApi.missing(lines, from);
         return missing.isEmpty() ? "    nothing" : "    " + String.join("\n    ", missing);
-    }
-
-    /** Prefixes each member with the name of its type. */
-    private static Set<String> qualified(List<String> lines) {
-        Set<String> qualified = new LinkedHashSet<>();
-        String type = "";
-        for (String line : lines) {
-            if (line.startsWith(" ")) {
-                qualified.add(type + "." + line.strip());
-            } else if (!line.startsWith("#")) {
-                qualified.add(line);
-                type = line.replaceFirst(".*?(org\\.consort[\\w.]*).*", "$1");
-            }
-        }
-        return qualified;
-    }
-
-    /** The top-level types of the exported packages of the API and the objects, except for the internal packages. */
-    private static List<Class<?>> exportedTypes() {
-        List<Class<?>> types = new ArrayList<>();
-        for (Module module :
-                Repository.modules(each -> List.of(Module.API, Module.OBJECTS).contains(each.path()))) {
-            for (Path source : module.mainSources()) {
-                Path packageInfo = source.resolveSibling("package-info.java");
-                String name = module.packageOf(source) + "."
-                        + source.getFileName().toString().replace(".java", "");
-                if (!source.equals(packageInfo)
-                        && Repository.text(packageInfo).contains("\n@Export")
-                        && !name.startsWith("org.consort.internal.")) {
-                    types.add(load(name));
-                }
-            }
-        }
-        return types;
-    }
-
-    private static Class<?> load(String name) {
-        try {
-            return Class.forName(name, false, StableApiTest.class.getClassLoader());
-        } catch (ClassNotFoundException e) {
-            throw new IllegalStateException(
-                    name + " is not compiled: run the build from the root of the repository", e);
-        }
     }
 }

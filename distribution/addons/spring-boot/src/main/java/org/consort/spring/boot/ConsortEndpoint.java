@@ -18,6 +18,7 @@ import org.consort.Group;
 import org.consort.Outcome;
 import org.consort.OutcomeUnknownException;
 import org.consort.ProtocolStack;
+import org.consort.Provisional;
 import org.consort.VoterId;
 import org.consort.internal.TokenFile;
 import org.consort.monitoring.HealthFacts;
@@ -41,6 +42,7 @@ import org.springframework.util.StringUtils;
  * under all of Spring's web frameworks.
  */
 @WebEndpoint(id = "consort", defaultAccess = Access.READ_ONLY)
+@Provisional
 public class ConsortEndpoint {
 
     private static final int DEFAULT_LIMIT = 100;
