@@ -68,8 +68,9 @@
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
         <configuration>
+          <!-- VersionedApiTest says when to raise the version. -->
           <bnd><![CDATA[
--exportcontents: org.consort.links.*;version=0.1.0;-noimport:=true
+-exportcontents: org.consort.links.*;version=0.2.0;-noimport:=true
 ]]></bnd>
         </configuration>
       </plugin>

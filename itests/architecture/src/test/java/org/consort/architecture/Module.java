@@ -12,6 +12,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.jar.Manifest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -167,6 +169,17 @@ record Module(String path, Path folder) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns the version, or the range, that an {@code Export-Package} or {@code Import-Package} gives a package. */
+    static String versionOf(String packageName, String header) {
+        Matcher clause = Pattern.compile(
+                        "(?:^|,)" + Pattern.quote(packageName) + "(?:;[^,;\"]+(?:\"[^\"]*\")?)*?;version=\"([^\"]+)\"")
+                .matcher(header);
+        if (!clause.find()) {
+            throw new IllegalStateException(packageName + " has no version in " + header);
+        }
+        return clause.group(1);
     }
 
     private List<Path> sources(String under) {

@@ -8,6 +8,8 @@
  * event loop of their group.
  */
 @NullMarked
+@Provisional
 package org.consort.links;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;

@@ -14,6 +14,8 @@
  * </pre>
  */
 @NullMarked
+@Provisional
 package org.consort.links.handshake;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;

@@ -7,6 +7,8 @@
  * the event loop of their group.
  */
 @NullMarked
+@Provisional
 package org.consort.links.nio;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;

@@ -6,6 +6,8 @@
  * only on the event loop of their group.
  */
 @NullMarked
+@Provisional
 package org.consort.links.transport;
 
+import org.consort.Provisional;
 import org.jspecify.annotations.NullMarked;
