@@ -14,6 +14,7 @@ import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.consort.architecture.planted.Unpromised;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ class TemplateLinkageTest {
 
     /** Leaves out the Spring sample, which needs a web framework to compile, and is not a bundle. */
     @Test
+    @Tag("full")
     void templates_link_only_to_stable_or_versioned_elements(@TempDir Path classes) {
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d", classes.toString()));
         templates.stream()
@@ -83,6 +85,7 @@ class TemplateLinkageTest {
 
     @ParameterizedTest
     @MethodSource("frozenBundles")
+    @Tag("full")
     void frozen_bundle_links_only_to_what_is_stable_or_guarded_by_its_import_range(Path file) throws IOException {
         try (JarFile jar = new JarFile(file.toFile())) {
             assertEquals(Set.of(), new Linkage(importer -> importer.importJar(jar)).outside(promised), ADVICE);
