@@ -171,8 +171,8 @@ class ExamplesTest {
 
     @Test
     void cache() {
-        var pages =
-                DistributedMap.of(group, "pages", String.class, String.class).withMaximumSize(10_000);
+        var map = DistributedMap.of(group, "pages", String.class, String.class);
+        var pages = map.withMaximumSize(10_000);
         pages.put("/", "<h1>Tea</h1>");
         assertEquals(1, pages.size());
     }
