@@ -106,9 +106,11 @@ public final class DistributedLock implements Lock {
 
     /**
      * Requests the lock for an owner that is not a thread, and waits for as long as it takes. The request is never
-     * reentrant, and occupies no thread. Cancelling the future or one that is derived from it, or letting either time
-     * out, withdraws the request. If the lock has been granted by then, the stages still run, so that they can release
-     * it. The {@linkplain org.consort.objects package} describes the threads and errors of asynchronous calls.
+     * reentrant, and occupies no thread. Cancelling the future or a later stage, or letting either time out, withdraws
+     * the request. If the lock has been granted by then, the stages still run, so that they can release it. A chain
+     * that times out before its releasing stage, or that involves another future, can drop the handle, and the lock
+     * then stays held: {@link #withLockAsync} can't. The {@linkplain org.consort.objects package} describes the threads
+     * and errors of asynchronous calls.
      */
     @Provisional
     public CompletableFuture<HeldLock> lockAsync() {

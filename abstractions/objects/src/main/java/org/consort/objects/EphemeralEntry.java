@@ -11,9 +11,9 @@ import org.consort.spi.ThreadRole;
  * stops. <b>Until it is closed, this node writes the entry again whenever its key is absent</b>, with its first value:
  * after a rejoin, but also after a {@code remove} or {@code clear}.
  *
- * <p>{@code compute} and {@code merge} keep the entry ephemeral, on any member. After any other write of the key, the
- * entry is that writer's, and closing this object does not remove it. A second {@code putEphemeral} of the key on this
- * node takes the place of the first. Thread-safe.
+ * <p>{@code compute} and {@code merge} keep the entry ephemeral, on any member, unless their view has a time to live or
+ * a maximum size. After any other write of the key, the entry is that writer's, and closing this object does not remove
+ * it. A second {@code putEphemeral} of the key on this node takes the place of the first. Thread-safe.
  */
 @Provisional
 public final class EphemeralEntry implements AutoCloseable {

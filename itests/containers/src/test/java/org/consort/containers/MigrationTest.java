@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.concurrent.CompletionException;
 import org.consort.Node;
 import org.consort.feature.FeatureDefinition;
 import org.consort.feature.Features;
+import org.consort.host.durable.backup.BackupFile;
 import org.consort.host.durable.backup.OfflineLog;
 import org.consort.host.durable.backup.ReadOnlyDisk;
 import org.consort.host.durable.backup.SavedState;
@@ -128,6 +130,20 @@ class MigrationTest extends FrozenLogFixture {
                             .map(FeatureDefinition::name)
                             .toList());
         }
+    }
+
+    @Test
+    void export_of_an_old_log_is_converted_too_but_not_together_with_another_group() throws IOException {
+        Path export = data.resolve("export");
+        try (OutputStream out = Files.newOutputStream(export)) {
+            BackupFile.write(OfflineLog.read(new ReadOnlyDisk(LOGS[0], bytes -> {})), Instant.EPOCH, out);
+        }
+        assertLacks("[parts-at-c]", export);
+
+        String refusal = assertThrows(
+                        IOException.class, () -> migrate(log(), Set.of(), export, NODES.resolveSibling(LOG)))
+                .getMessage();
+        assertTrue(refusal.contains("different groups"), refusal);
     }
 
     @Test

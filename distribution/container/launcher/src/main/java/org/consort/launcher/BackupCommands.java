@@ -239,6 +239,7 @@ public final class BackupCommands {
                                         new ReadOnlyDisk(folderOf(path), readBytes::addAndGet), path.toString()));
             }
         }
+        out.println("converting " + paths.get(copies.indexOf(Migration.latestOf(copies))));
         Path file = path(line.value("--to").orElseThrow());
         SavedState saved =
                 create(file, to -> Migration.convert(copies, new TreeSet<>(line.values("--drop-service")), to));

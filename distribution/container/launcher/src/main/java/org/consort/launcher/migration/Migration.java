@@ -59,7 +59,7 @@ public final class Migration {
         if (!missing.isEmpty()) {
             throw new IOException("the current state of the services " + missing + " is missing, because only their"
                     + " replicas had it: also name the log of a node that ran them until the end, or give them up"
-                    + " with --drop-services");
+                    + " with --drop-service NAME");
         }
         BackupLabel label = latest.label().orElse(new BackupLabel(Instant.now(), true, ""));
         BackupFile.write(
@@ -71,15 +71,31 @@ public final class Migration {
                 to);
     }
 
-    private static SavedState latestOf(List<SavedState> copies) throws IOException {
-        if (copies.stream().map(SavedState::group).distinct().count() > 1) {
-            throw new IOException("the files belong to different groups: convert one group at a time");
+    /**
+     * Returns the state that {@link #convert} converts.
+     *
+     * @throws IOException if the states are not copies of one log
+     */
+    public static SavedState latestOf(List<SavedState> copies) throws IOException {
+        if (copies.stream().map(Migration::timelineOf).distinct().count() > 1) {
+            throw new IOException("the files belong to different groups, or some are from before a restore or a forced"
+                    + " change: name only those of the nodes that ran last");
         }
         // A node that was cut off as the leader may have the longest log, but not the most committed entries.
         return copies.stream()
                 .max(Comparator.<SavedState>comparingLong(copy -> Math.min(copy.committedIndex(), copy.lastIndex()))
                         .thenComparingLong(SavedState::lastIndex))
                 .orElseThrow();
+    }
+
+    private static long timelineOf(SavedState saved) {
+        long timeline = saved.head().view().timeline();
+        for (UndeliveredTail.Entry entry : saved.tail()) {
+            if (entry instanceof UndeliveredTail.Entered entered) {
+                timeline = entered.view().timeline();
+            }
+        }
+        return timeline;
     }
 
     private static OldServices servicesOf(SavedState saved) throws IOException {

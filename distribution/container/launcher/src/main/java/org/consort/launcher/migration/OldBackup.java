@@ -23,16 +23,19 @@ public final class OldBackup {
     private OldBackup() {}
 
     /**
-     * Verifies and reads a file.
+     * Verifies and reads a file. It may also be what this version's {@code log export} has made of an old log.
      *
-     * @throws IOException if the file is damaged, or has another format
+     * @throws IOException if the file is damaged
      */
     public static SavedState read(Disk disk, String file) throws IOException {
         BackupFile.verify(disk, file);
         try (InputStream in = new BufferedInputStream(disk.open(file))) {
             String group = BackupFile.readGroup(in);
             InputStream state = StreamFraming.from(in);
-            GroupSnapshot.Head head = readHead(file, state);
+            Optional<GroupSnapshot.Head> head = readHead(state);
+            if (head.isEmpty()) {
+                return BackupFile.read(disk, file);
+            }
             StreamFraming.skip(state);
             List<UndeliveredTail.Entry> tail = new ArrayList<>();
             for (byte[] part = next(in); part.length > 0; part = next(in)) {
@@ -46,15 +49,16 @@ public final class OldBackup {
                 }
             };
             BackupLabel label = new BackupLabel(Instant.now(), true, omitted);
-            return new SavedState(group, Optional.of(label), snapshot, head, tail, List.of(), Long.MAX_VALUE);
+            return new SavedState(group, Optional.of(label), snapshot, head.get(), tail, List.of(), Long.MAX_VALUE);
         }
     }
 
-    private static GroupSnapshot.Head readHead(String file, InputStream state) throws IOException {
+    /** In format 2, the group's name is followed by a label, which is not a snapshot. */
+    private static Optional<GroupSnapshot.Head> readHead(InputStream state) {
         try {
-            return GroupSnapshot.readHead(state);
-        } catch (IOException e) {
-            throw new IOException(file + " does not have format 1, so it needs no migration: restore it as it is", e);
+            return Optional.of(GroupSnapshot.readHead(state));
+        } catch (IOException isLabel) {
+            return Optional.empty();
         }
     }
 

@@ -20,7 +20,7 @@ import org.consort.spi.model.StateMachine;
 /** The model {@code services} of format 1, without objects and callers. Its snapshots have format 2. */
 final class OldServices implements StateMachine {
 
-    static final String NOT_OLD = "the log does not have format 1, so it needs no migration";
+    static final String NOT_OLD = "the data does not have format 1, so it needs no migration";
 
     /** The tag {@code CSV3}. */
     private static final int FORMAT = 0x43535633;
