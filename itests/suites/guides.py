@@ -24,7 +24,9 @@ class Guide:
 
     def __init__(self, page, folder):
         self.folder, self.exports, self.servers = folder, "", {}
-        self.sections = dict(section.split("\n", 1) for section in (ROOT / "docs/guide" / page).read_text().split("\n## "))
+        text = (ROOT / "docs/guide" / page).read_text()
+        # A section includes its subsections, which can also be followed by their own headings.
+        self.sections = dict(section.split("\n", 1) for section in re.split(r"\n###+ ", text)[1:] + text.split("\n## "))
         self.export(f"export PATH={shlex.quote(str(Path(os.environ['CONSORT']).parent))}:$PATH TMPDIR={shlex.quote(str(folder))}")
 
     def export(self, command):

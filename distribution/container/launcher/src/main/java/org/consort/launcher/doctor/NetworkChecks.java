@@ -207,7 +207,7 @@ final class NetworkChecks {
             found.add(new Finding(
                     "no TLS connection to the node at " + address + " is possible: " + why,
                     "check the dates, names and authorities of both nodes' certificates. This node's is "
-                            + port.settings().get("tls.keystore") + "; see docs/operations/tls.md"));
+                            + port.settings().get("tls.keystore") + "; see docs/operations/security-levels.md"));
             return;
         }
         found.add(new Finding(

@@ -19,7 +19,7 @@ import org.consort.launcher.client.AdminSocket;
 final class RunningChecks {
 
     static final String RENEW =
-            "replace the files; a running node reads them within ten seconds. See docs/operations/tls.md";
+            "replace the files; a running node reads them within ten seconds. See docs/operations/security-levels.md";
 
     private static final String START_BUNDLE =
             "start the bundle: 'consort shell lb' shows its ID, and 'consort shell felix:start ID' starts it";
