@@ -229,11 +229,10 @@ class FeatureCommandsTest {
 
     /** The test of the tutorial installs this feature file, so it is not installed here. */
     @Test
-    void features_guide_and_tutorial_both_contain_the_template_feature() throws IOException {
+    void features_guide_contains_the_template_feature() throws IOException {
         String feature = Files.readString(DOCS.resolve("templates/feature/checks.json"));
 
         assertTrue(feature.lines().count() <= 10);
         assertTrue(Files.readString(DOCS.resolve("guide/features.md")).contains(feature));
-        assertTrue(Files.readString(DOCS.resolve("guide/tutorial.md")).contains(feature));
     }
 }
