@@ -243,7 +243,7 @@ public final class ConsortClusterProvider implements ClusterManager {
 
     @Override
     public void getLockWithTimeout(String name, long timeoutMillis, Completable<Lock> promise) {
-        joined().locks().acquire(name, timeoutMillis).onComplete(promise);
+        joined().locks().acquire(name, timeoutMillis, promise);
     }
 
     @Override

@@ -1,14 +1,17 @@
 package org.consort.vertx;
 
+import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
+import io.vertx.core.internal.FutureInternal;
 import io.vertx.core.shareddata.Lock;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +25,9 @@ import org.consort.objects.HeldLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locks of one Vert.x node. Vert.x can't tell a holder that its lock was lost. So a lock fences the writes of the
- * context that has requested it, as a {@link DistributedLock} fences those of its thread. Thread-safe.
+ * The locks of one Vert.x node. Vert.x can't tell a holder that its lock was lost. So a lock fences the writes of its
+ * <em>owners</em>: the context on which it is handed over, and the requesting thread if that has no context.
+ * Thread-safe.
  */
 final class Locks {
 
@@ -31,8 +35,8 @@ final class Locks {
     private final Vertx vertx;
     private final Set<CompletableFuture<?>> requests = ConcurrentHashMap.newKeySet();
 
-    /** The locks of each context, oldest first. */
-    private final Map<Context, Set<HeldLock>> held = new ConcurrentHashMap<>();
+    /** The locks of each owner, oldest first. */
+    private final Map<Object, Set<HeldLock>> held = new ConcurrentHashMap<>();
 
     /** Guards the changes of {@link #held}, so that no write is fenced by a lock whose release has begun. */
     private final ReentrantLock guard = new ReentrantLock();
@@ -44,33 +48,39 @@ final class Locks {
         this.vertx = vertx;
     }
 
-    Future<Lock> acquire(String name, long timeoutMillis) {
-        Context context = vertx.getOrCreateContext();
-        return Futures.call(() -> {
+    void acquire(String name, long timeoutMillis, Completable<Lock> promise) {
+        // Vert.x creates a new context for each call from a thread that has none.
+        Context context = promise instanceof FutureInternal<?> future ? future.context() : null;
+        List<Object> owners = List.of(caller(), Objects.requireNonNullElse(context, caller()));
+        Futures.call(() -> {
             CompletableFuture<Optional<HeldLock>> request =
                     DistributedLock.of(group, name).tryLockAsync(Duration.ofMillis(timeoutMillis));
             requests.add(request);
             request.whenComplete((lock, failure) -> requests.remove(request));
             // The message is that of Vert.x's own locks.
             return request.thenApply(lock ->
-                    hold(context, lock.orElseThrow(() -> new VertxException("Timed out waiting to get lock", true))));
-        });
+                    hold(owners, lock.orElseThrow(() -> new VertxException("Timed out waiting to get lock", true))));
+        }).onComplete(promise);
     }
 
-    private Lock hold(Context context, HeldLock lock) {
-        guarded(() -> held.computeIfAbsent(context, any -> new LinkedHashSet<>()).add(lock));
+    private static Object caller() {
+        return Objects.requireNonNullElse(Vertx.currentContext(), Thread.currentThread());
+    }
+
+    private Lock hold(List<Object> owners, HeldLock lock) {
+        owners.forEach(owner -> guarded(() -> held.computeIfAbsent(owner, any -> new LinkedHashSet<>()).add(lock)));
         if (isClosed) {
-            release(context, lock);
+            release(owners, lock);
             throw new IllegalStateException("this node has left the cluster");
         }
-        return () -> release(context, lock);
+        return () -> release(owners, lock);
     }
 
-    private void release(Context context, HeldLock lock) {
-        guarded(() -> held.computeIfPresent(context, (same, locks) -> {
+    private void release(List<Object> owners, HeldLock lock) {
+        owners.forEach(owner -> guarded(() -> held.computeIfPresent(owner, (same, locks) -> {
             locks.remove(lock);
             return locks.isEmpty() ? null : locks;
-        }));
+        })));
         // The future fails only if the lock was lost, which the objects have logged.
         var unused = lock.releaseAsync();
     }
@@ -81,17 +91,17 @@ final class Locks {
     }
 
     /**
-     * Starts a write that takes effect only if the caller's context has lost no lock. It names only the oldest lock,
+     * Starts a write that takes effect only if the caller has lost no lock. It names only the oldest lock,
      * because a node that loses a lock loses its older ones too, unless an operator has released it.
      */
     @SuppressWarnings("try") // The fence applies to the thread.
     <T> Future<T> write(Supplier<CompletableFuture<T>> call) {
-        Context context = vertx.getOrCreateContext();
-        if (!held.containsKey(context)) {
+        Object owner = caller();
+        if (!held.containsKey(owner)) {
             return Futures.call(vertx, call);
         }
         return guarded(() -> {
-            Optional<HeldLock> oldest = held.getOrDefault(context, Set.of()).stream().findFirst();
+            Optional<HeldLock> oldest = held.getOrDefault(owner, Set.of()).stream().findFirst();
             try (Registration fence = oldest.map(lock -> lock.grant().fenceThisThread()).orElse(() -> {})) {
                 return Futures.call(vertx, call);
             }
@@ -102,7 +112,7 @@ final class Locks {
     CompletableFuture<Void> close() {
         isClosed = true;
         requests.forEach(request -> request.cancel(false));
-        List<HeldLock> all = guarded(() -> held.values().stream().flatMap(Set::stream).toList());
+        List<HeldLock> all = guarded(() -> held.values().stream().flatMap(Set::stream).distinct().toList());
         return CompletableFuture.allOf(all.stream().map(HeldLock::releaseAsync).toArray(CompletableFuture<?>[]::new));
     }
 
