@@ -18,6 +18,7 @@
     <jgroups-raft.version>1.1.4.Final</jgroups-raft.version>
     <zookeeper.version>3.10.0</zookeeper.version>
     <hazelcast.version>5.7.0</hazelcast.version>
+    <vertx-hazelcast.version>5.1.6</vertx-hazelcast.version>
     <grpc.version>1.85.1</grpc.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jmh.version>1.36</jmh.version>
@@ -77,6 +78,16 @@
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
       <version>${hazelcast.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-core</artifactId>
+      <version>${vertx.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-hazelcast</artifactId>
+      <version>${vertx-hazelcast.version}</version>
     </dependency>
     <dependency>
       <groupId>org.jgroups</groupId>
@@ -239,4 +250,23 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>addons</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../../distribution/addons/pom.xml</exists>
+        </file>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.consort</groupId>
+          <artifactId>consort-vertx</artifactId>
+          <version>${project.version}</version>
+          <scope>runtime</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

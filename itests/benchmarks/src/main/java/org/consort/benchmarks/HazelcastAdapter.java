@@ -27,7 +27,7 @@ public final class HazelcastAdapter implements ProductAdapter {
         location.await("all members", () -> member.getCluster().getMembers().size() == location.members());
     }
 
-    static Config config(MemberLocation location) {
+    public static Config config(MemberLocation location) {
         Config config = new Config()
                 .setProperty("hazelcast.phone.home.enabled", "false")
                 .setProperty("hazelcast.logging.type", "slf4j")
@@ -40,6 +40,7 @@ public final class HazelcastAdapter implements ProductAdapter {
                 .setPort(location.port(0))
                 .setPortAutoIncrement(false)
                 .getJoin();
+        join.getMulticastConfig().setEnabled(false);
         join.getAutoDetectionConfig().setEnabled(false);
         join.getTcpIpConfig().setEnabled(true).addMember(location.address(0, 0));
         return config;

@@ -73,7 +73,8 @@ final class ClusterSettings {
         under("consort.transports.").keySet().stream()
                 .map(key -> key.substring(0, key.indexOf('.')))
                 .forEach(name -> transports.put(name, under("consort.transports." + name + ".")));
-        return new NodeSettings(nodeName(), properties, transports, true, text(DATA).map(Path::of));
+        return new NodeSettings(
+                nodeName(), properties, transports, true, text(DATA).map(Path::of));
     }
 
     /** By default, the name is derived from the node's TCP address, which is unique. */
@@ -86,7 +87,9 @@ final class ClusterSettings {
         String name = tcp.getOrDefault("advertised", tcp.getOrDefault("bind", "127.0.0.1")) + "-" + port;
         if (text(DATA).isPresent()) {
             throw invalid(NAME, "it is required with consort.data, because a node finds its files by its name");
-        } else if (port.equals("0") || name.length() > MemberId.NAME_LIMIT || !transport().equals("tcp")) {
+        } else if (port.equals("0")
+                || name.length() > MemberId.NAME_LIMIT
+                || !transport().equals("tcp")) {
             throw invalid(NAME, "it is required, because this node's TCP address can't serve as its name");
         }
         return name.replaceAll("[^\\w.-]", "-");
@@ -136,7 +139,8 @@ final class ClusterSettings {
         }
         String prefix = "consort.transports." + transport();
         String bind = bindAddress().orElse("127.0.0.1");
-        boolean mayHaveProxy = bindAddress().isPresent() && text(prefix + ".advertised").isPresent();
+        boolean mayHaveProxy =
+                bindAddress().isPresent() && text(prefix + ".advertised").isPresent();
         if (!mayHaveProxy && isLoopback(bind) && !isLoopback(hostOf(seed.replaceFirst("^([^@]+@)?(dns:)?", "")))) {
             throw invalid(
                     prefix + ".bind",

@@ -53,8 +53,8 @@ public final class ConsortClusterProvider implements ClusterManager {
             Locks locks) {}
 
     /**
-     * Creates a cluster manager that starts a node when Vert.x joins the cluster. Its settings are the system properties
-     * {@code consort.*} and the environment variables {@code CONSORT_*}. The join fails if they are invalid.
+     * Creates a cluster manager that starts a node when Vert.x joins the cluster. Its settings are the system
+     * properties {@code consort.*} and the environment variables {@code CONSORT_*}. The join fails if they are invalid.
      */
     public ConsortClusterProvider() {
         this(Optional.empty(), ClusterSettings::ofProcess);
@@ -110,7 +110,8 @@ public final class ConsortClusterProvider implements ClusterManager {
             Optional.ofNullable(nodeListener).ifPresent(nodes::listen);
             Registrations registrations = new Registrations(group, nodes.self(), registrationListener);
             Failover failover = new Failover(group, nodes, vertx());
-            joined = new Joined(group, ownNode, serializable, nodes, failover, registrations, new Locks(group, vertx()));
+            joined =
+                    new Joined(group, ownNode, serializable, nodes, failover, registrations, new Locks(group, vertx()));
         } catch (RuntimeException e) {
             ownNode.ifPresent(EmbeddedNode::close);
             throw e;
@@ -126,7 +127,9 @@ public final class ConsortClusterProvider implements ClusterManager {
     private static void leave(Joined parts) {
         parts.failover().close();
         CompletableFuture<Void> removed = CompletableFuture.allOf(
-                parts.locks().close(), parts.registrations().close(), parts.nodes().close());
+                parts.locks().close(),
+                parts.registrations().close(),
+                parts.nodes().close());
         if (parts.ownNode().isPresent()) {
             parts.ownNode().get().close();
         } else if (!Blocking.awaitUninterruptibly(removed, TimeUnit.SECONDS.toNanos(Registrations.REMOVAL_SECONDS))) {
@@ -137,11 +140,13 @@ public final class ConsortClusterProvider implements ClusterManager {
 
     /** Uses no worker of Vert.x, because a join waits without a limit. The thread keeps the JVM alive meanwhile. */
     private void onOwnThread(String name, Runnable task, Completable<Void> promise) {
-        Futures.call(vertx(), () -> CompletableFuture.runAsync(task, step -> {
-                    Thread thread = new Thread(step, "consort-vertx-" + name);
-                    thread.setDaemon(false);
-                    thread.start();
-                }))
+        Futures.call(
+                        vertx(),
+                        () -> CompletableFuture.runAsync(task, step -> {
+                            Thread thread = new Thread(step, "consort-vertx-" + name);
+                            thread.setDaemon(false);
+                            thread.start();
+                        }))
                 .onComplete(promise);
     }
 
@@ -214,7 +219,8 @@ public final class ConsortClusterProvider implements ClusterManager {
 
     @Override
     public void removeRegistration(String address, RegistrationInfo info, Completable<Void> promise) {
-        Futures.call(vertx(), () -> joined().registrations().remove(address, info)).onComplete(promise);
+        Futures.call(vertx(), () -> joined().registrations().remove(address, info))
+                .onComplete(promise);
     }
 
     @Override

@@ -62,7 +62,8 @@ final class EmbeddedNode {
     }
 
     private void shutDown() {
-        boolean hasJoined = node.groups().stream().anyMatch(group -> group.joined().isDone());
+        boolean hasJoined =
+                node.groups().stream().anyMatch(group -> group.joined().isDone());
         if (hasJoined && !isVertxThreadExiting()) {
             // The future says nothing if another hook has begun to close Vert.x.
             var unused = vertx.close();

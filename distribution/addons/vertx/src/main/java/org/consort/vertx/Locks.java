@@ -31,6 +31,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Locks {
 
+    /**
+     * A release in Vert.x has no future, and takes a round trip. A shorter wait could miss a lock whose release has
+     * been called in time.
+     */
+    private static final long SHORTEST_WAIT_MILLIS = 100;
+
     private final Group group;
     private final Vertx vertx;
     private final Set<CompletableFuture<?>> requests = ConcurrentHashMap.newKeySet();
@@ -52,15 +58,17 @@ final class Locks {
         // Vert.x creates a new context for each call from a thread that has none.
         Context context = promise instanceof FutureInternal<?> future ? future.context() : null;
         List<Object> owners = List.of(caller(), Objects.requireNonNullElse(context, caller()));
+        Duration timeout = Duration.ofMillis(timeoutMillis == 0 ? 0 : Math.max(timeoutMillis, SHORTEST_WAIT_MILLIS));
         Futures.call(() -> {
-            CompletableFuture<Optional<HeldLock>> request =
-                    DistributedLock.of(group, name).tryLockAsync(Duration.ofMillis(timeoutMillis));
-            requests.add(request);
-            request.whenComplete((lock, failure) -> requests.remove(request));
-            // The message is that of Vert.x's own locks.
-            return request.thenApply(lock ->
-                    hold(owners, lock.orElseThrow(() -> new VertxException("Timed out waiting to get lock", true))));
-        }).onComplete(promise);
+                    CompletableFuture<Optional<HeldLock>> request =
+                            DistributedLock.of(group, name).tryLockAsync(timeout);
+                    requests.add(request);
+                    request.whenComplete((lock, failure) -> requests.remove(request));
+                    // The message is that of Vert.x's own locks.
+                    return request.thenApply(lock -> hold(
+                            owners, lock.orElseThrow(() -> new VertxException("Timed out waiting to get lock", true))));
+                })
+                .onComplete(promise);
     }
 
     private static Object caller() {
@@ -68,7 +76,8 @@ final class Locks {
     }
 
     private Lock hold(List<Object> owners, HeldLock lock) {
-        owners.forEach(owner -> guarded(() -> held.computeIfAbsent(owner, any -> new LinkedHashSet<>()).add(lock)));
+        owners.forEach(owner -> guarded(
+                () -> held.computeIfAbsent(owner, any -> new LinkedHashSet<>()).add(lock)));
         if (isClosed) {
             release(owners, lock);
             throw new IllegalStateException("this node has left the cluster");
@@ -91,8 +100,8 @@ final class Locks {
     }
 
     /**
-     * Starts a write that takes effect only if the caller has lost no lock. It names only the oldest lock,
-     * because a node that loses a lock loses its older ones too, unless an operator has released it.
+     * Starts a write that takes effect only if the caller has lost no lock. It names only the oldest lock, because a
+     * node that loses a lock loses its older ones too, unless an operator has released it.
      */
     @SuppressWarnings("try") // The fence applies to the thread.
     <T> Future<T> write(Supplier<CompletableFuture<T>> call) {
@@ -101,8 +110,10 @@ final class Locks {
             return Futures.call(vertx, call);
         }
         return guarded(() -> {
-            Optional<HeldLock> oldest = held.getOrDefault(owner, Set.of()).stream().findFirst();
-            try (Registration fence = oldest.map(lock -> lock.grant().fenceThisThread()).orElse(() -> {})) {
+            Optional<HeldLock> oldest =
+                    held.getOrDefault(owner, Set.of()).stream().findFirst();
+            try (Registration fence =
+                    oldest.map(lock -> lock.grant().fenceThisThread()).orElse(() -> {})) {
                 return Futures.call(vertx, call);
             }
         });
@@ -112,7 +123,8 @@ final class Locks {
     CompletableFuture<Void> close() {
         isClosed = true;
         requests.forEach(request -> request.cancel(false));
-        List<HeldLock> all = guarded(() -> held.values().stream().flatMap(Set::stream).distinct().toList());
+        List<HeldLock> all = guarded(
+                () -> held.values().stream().flatMap(Set::stream).distinct().toList());
         return CompletableFuture.allOf(all.stream().map(HeldLock::releaseAsync).toArray(CompletableFuture<?>[]::new));
     }
 

@@ -9,10 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.consort.Group;
+import org.consort.NotExecutedException;
 import org.consort.Registration;
+import org.consort.database.KeyRange;
 import org.consort.internal.PlainTextLogger;
 import org.consort.objects.Codec;
 import org.consort.objects.DistributedMap;
@@ -22,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * The Vert.x nodes of a group. Each has an ephemeral entry, so members that run no Vert.x are not among them. The list
- * changes only between the calls of the listener, so all nodes see the same list for the same event.
+ * The Vert.x nodes of a group. Each has an ephemeral entry, so members that run no Vert.x are not among them. The
+ * listener sees the list as it was at its event, so all nodes see the same list for the same event.
  */
 final class Nodes {
 
@@ -31,24 +32,26 @@ final class Nodes {
     static final Codec<NodeInfo> INFO = Codec.of(Nodes::encode, Nodes::decode);
 
     private static final Logger LOG = PlainTextLogger.of(Nodes.class);
+    private static final String MAP = "vertx_nodes";
     private static final Integer FORMAT = 1;
 
     private final String self;
     private final DistributedMap<String, NodeInfo> entries;
-    private final CompletableFuture<Void> selfListed = new CompletableFuture<>();
+    private final ReplicaKeys<String> ids;
     private final Registration watch;
 
     /** Orders the changes of the list, and the calls of the listener. */
-    private final Lock lock = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
 
-    private volatile List<String> all = List.of();
+    private volatile List<String> atLastEvent = List.of();
     private volatile @Nullable NodeListener listener;
     private volatile @Nullable EphemeralEntry own;
 
     /** The group must have been joined. */
     Nodes(Group group, String self) {
         this.self = self;
-        this.entries = DistributedMap.of(group.nonBlocking(), "vertx_nodes", Codec.of(String.class), INFO);
+        this.entries = DistributedMap.of(group.nonBlocking(), MAP, Codec.of(String.class), INFO);
+        this.ids = new ReplicaKeys<>(group, MAP, Codec.of(String.class));
         this.watch = entries.watch(new MapChange.Listener<>() {
             @Override
             public void changed(MapChange<String, NodeInfo> change) {
@@ -67,9 +70,13 @@ final class Nodes {
         return self;
     }
 
-    /** Returns the IDs in alphabetical order. */
+    /** Returns the IDs in alphabetical order. Does not block. */
     List<String> all() {
-        return all;
+        try {
+            return lock.isHeldByCurrentThread() ? atLastEvent : ids.in(KeyRange.all());
+        } catch (NotExecutedException isRejoining) {
+            return atLastEvent;
+        }
     }
 
     void listen(NodeListener next) {
@@ -80,7 +87,10 @@ final class Nodes {
     CompletableFuture<Void> announce(NodeInfo info) {
         EphemeralEntry entry = entries.putEphemeral(self, info);
         own = entry;
-        return entry.written().thenCompose(written -> selfListed);
+        // The read's round trip gives the other nodes time to list this one, which Vert.x expects after a start.
+        return entry.written()
+                .thenCompose(written -> entries.containsKeyAsync(self))
+                .thenAccept(listed -> {});
     }
 
     CompletableFuture<NodeInfo> info(String id) {
@@ -89,7 +99,7 @@ final class Nodes {
                         found.orElseThrow(() -> new IllegalStateException("node '" + id + "' is not in the cluster")));
     }
 
-    /** Asks the group, and blocks. {@link #all} lags behind while the listener is busy. */
+    /** Asks the group, and blocks. */
     boolean containsNow(String id) {
         return entries.containsKey(id);
     }
@@ -109,17 +119,14 @@ final class Nodes {
     private void reload() {
         Set<String> now = new TreeSet<>(entries.local().keySet());
         now.forEach(id -> set(id, true));
-        all.stream().filter(id -> !now.contains(id)).forEach(id -> set(id, false));
+        atLastEvent.stream().filter(id -> !now.contains(id)).forEach(id -> set(id, false));
     }
 
     private void set(String id, boolean isPresent) {
-        Set<String> next = new TreeSet<>(all);
+        Set<String> next = new TreeSet<>(atLastEvent);
         if (isPresent ? next.add(id) : next.remove(id)) {
-            all = List.copyOf(next);
+            atLastEvent = List.copyOf(next);
             Optional.ofNullable(listener).ifPresent(current -> tell(current, id, isPresent));
-        }
-        if (isPresent && id.equals(self)) {
-            selfListed.complete(null);
         }
     }
 

@@ -37,7 +37,8 @@ record RegistrationKey(String address, String nodeId, long sequence) {
     private static RegistrationKey decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         if (in.get() != TAG) {
-            throw new IllegalArgumentException("unknown format of a Vert.x consumer: update consort-vertx on this node");
+            throw new IllegalArgumentException(
+                    "unknown format of a Vert.x consumer: update consort-vertx on this node");
         }
         int length = in.getInt();
         String address = new String(bytes, in.position(), length, StandardCharsets.UTF_8);

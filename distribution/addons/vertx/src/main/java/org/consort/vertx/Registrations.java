@@ -22,13 +22,8 @@ import java.util.function.Supplier;
 import org.consort.Group;
 import org.consort.NotExecutedException;
 import org.consort.Registration;
-import org.consort.RejectedException;
-import org.consort.database.Database;
-import org.consort.database.DatabaseError;
-import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.database.KeyRange;
-import org.consort.database.Row;
 import org.consort.internal.Daemons;
 import org.consort.objects.Codec;
 import org.consort.objects.DistributedMap;
@@ -51,7 +46,7 @@ final class Registrations {
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
     private final String self;
-    private final Database database;
+    private final ReplicaKeys<RegistrationKey> keys;
     private final DistributedMap<RegistrationKey, byte[]> entries;
     private final RegistrationListener listener;
     private final Registration watch;
@@ -73,7 +68,7 @@ final class Registrations {
     Registrations(Group group, String self, RegistrationListener listener) {
         this.self = self;
         this.listener = listener;
-        this.database = group.nonBlocking().get(Database.class);
+        this.keys = new ReplicaKeys<>(group, MAP, RegistrationKey.CODEC);
         this.entries = DistributedMap.of(group.nonBlocking(), MAP, RegistrationKey.CODEC, Codec.of(byte[].class));
         this.watch = entries.watch(new MapChange.Listener<>() {
             @Override
@@ -182,9 +177,9 @@ final class Registrations {
     }
 
     private List<RegistrationInfo> list(String address) {
-        List<RegistrationInfo> all = new ArrayList<>(own.getOrDefault(address, Map.of()).keySet());
-        for (Row row : rows(address)) {
-            RegistrationKey key = RegistrationKey.CODEC.decode(row.key().bytes());
+        List<RegistrationInfo> all =
+                new ArrayList<>(own.getOrDefault(address, Map.of()).keySet());
+        for (RegistrationKey key : keys.in(KeyRange.prefix(Key.of(RegistrationKey.prefixOf(address))))) {
             if (!key.nodeId().equals(self)) {
                 all.add(new RegistrationInfo(key.nodeId(), key.sequence(), false));
             }
@@ -193,18 +188,5 @@ final class Registrations {
             cached.add(address);
         }
         return all;
-    }
-
-    /** Reads the map's table in this node's replica, because a map can't be read by a prefix of its keys. */
-    private List<Row> rows(String address) {
-        try (DatabaseSnapshot snapshot = database.snapshot()) {
-            KeyRange range = KeyRange.prefix(Key.of(RegistrationKey.prefixOf(address)));
-            return snapshot.scan("map." + MAP, range, Integer.MAX_VALUE);
-        } catch (RejectedException e) {
-            if (e.errorCode() != DatabaseError.NO_SUCH_TABLE) {
-                throw e;
-            }
-            return List.of();
-        }
     }
 }

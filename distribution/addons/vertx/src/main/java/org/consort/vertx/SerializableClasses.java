@@ -45,7 +45,8 @@ record SerializableClasses(List<String> allowed) {
         }) {
             out.writeObject(value);
         } catch (IOException e) {
-            throw new IllegalArgumentException("can't serialize " + value.getClass().getName() + ": " + e, e);
+            throw new IllegalArgumentException(
+                    "can't serialize " + value.getClass().getName() + ": " + e, e);
         }
         return bytes.toByteArray();
     }
@@ -76,7 +77,8 @@ record SerializableClasses(List<String> allowed) {
         if (!type.isArray()
                 && !JDK_PACKAGES.contains(type.getPackageName())
                 && allowed.stream()
-                        .noneMatch(each -> name.equals(each) || name.startsWith(each + ".") || name.startsWith(each + "$"))) {
+                        .noneMatch(each ->
+                                name.equals(each) || name.startsWith(each + ".") || name.startsWith(each + "$"))) {
             throw new IllegalArgumentException("Java serialization of " + name + " is not allowed: add the class or its"
                     + " package to the property " + ClusterSettings.SERIALIZABLE + " on all nodes");
         }

@@ -59,7 +59,8 @@ final class SharedMap<K, V> implements AsyncMap<K, V> {
 
     @Override
     public Future<Void> put(K key, V value, long ttlMillis) {
-        return locks.write(() -> expiring(writeOnly, ttlMillis).putAsync(key, value)).mapEmpty();
+        return locks.write(() -> expiring(writeOnly, ttlMillis).putAsync(key, value))
+                .mapEmpty();
     }
 
     @Override
@@ -120,13 +121,14 @@ final class SharedMap<K, V> implements AsyncMap<K, V> {
     @Override
     public Future<List<V>> values() {
         return locks.read(() -> map.entriesAsync()
-                .thenApply(all -> all.stream().map(Map.Entry::getValue).collect(Collectors.toCollection(ArrayList::new))));
+                .thenApply(
+                        all -> all.stream().map(Map.Entry::getValue).collect(Collectors.toCollection(ArrayList::new))));
     }
 
     @Override
     public Future<Map<K, V>> entries() {
-        return locks.read(() -> map.entriesAsync().thenApply(all -> all.stream()
-                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+        return locks.read(() -> map.entriesAsync()
+                .thenApply(all -> all.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
     }
 
     private static <K, V> DistributedMap<K, V> expiring(DistributedMap<K, V> map, long ttlMillis) {

@@ -42,7 +42,10 @@ final class ValueCodec<T> implements Codec<T> {
         } else if (value instanceof byte[] bytes) {
             return tagged(BYTES, bytes);
         } else if (value instanceof Integer number) {
-            return ByteBuffer.allocate(1 + Integer.BYTES).put(INTEGER).putInt(number).array();
+            return ByteBuffer.allocate(1 + Integer.BYTES)
+                    .put(INTEGER)
+                    .putInt(number)
+                    .array();
         } else if (value instanceof Long number) {
             return ByteBuffer.allocate(1 + Long.BYTES).put(LONG).putLong(number).array();
         } else if (value instanceof Buffer buffer) {
@@ -77,8 +80,8 @@ final class ValueCodec<T> implements Codec<T> {
                     case CLUSTER_SERIALIZABLE -> read(buffer(bytes));
                     case SERIALIZABLE -> serializable.read(body(bytes), loader);
                     default ->
-                        throw new IllegalArgumentException(
-                                "unknown tag " + tag + ": a later consort-vertx or another program has written the entry");
+                        throw new IllegalArgumentException("unknown tag " + tag
+                                + ": a later consort-vertx or another program has written the entry");
                 };
     }
 
@@ -106,7 +109,11 @@ final class ValueCodec<T> implements Codec<T> {
         byte[] name = Utf8.encode(type.getName());
         Buffer content = Buffer.buffer();
         object.writeToBuffer(content);
-        return Buffer.buffer().appendInt(name.length).appendBytes(name).appendBuffer(content).getBytes();
+        return Buffer.buffer()
+                .appendInt(name.length)
+                .appendBytes(name)
+                .appendBuffer(content)
+                .getBytes();
     }
 
     private Object read(Buffer in) {
@@ -121,7 +128,8 @@ final class ValueCodec<T> implements Codec<T> {
             object.readFromBuffer(0, in.getBuffer(start, in.length()));
             return object;
         } catch (ReflectiveOperationException | ClassCastException e) {
-            throw new IllegalArgumentException("can't read an instance of " + name + " as a ClusterSerializable: " + e, e);
+            throw new IllegalArgumentException(
+                    "can't read an instance of " + name + " as a ClusterSerializable: " + e, e);
         }
     }
 }

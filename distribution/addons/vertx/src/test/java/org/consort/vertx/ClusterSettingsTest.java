@@ -32,7 +32,8 @@ class ClusterSettingsTest {
                         .with("suspicion.timeout.ms", "900"),
                 settings.group());
         assertEquals(
-                NodeSettings.named("127.0.0.1-2").with("tcp", "port", "2").property("console", "none"), settings.node());
+                NodeSettings.named("127.0.0.1-2").with("tcp", "port", "2").property("console", "none"),
+                settings.node());
     }
 
     @ParameterizedTest

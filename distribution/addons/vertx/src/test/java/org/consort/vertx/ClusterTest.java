@@ -60,7 +60,11 @@ class ClusterTest {
     private Vertx start(ConsortClusterProvider provider) {
         VertxOptions options = new VertxOptions().setHAEnabled(true);
         options.getEventBusOptions().setHost("127.0.0.1");
-        Vertx vertx = Vertx.builder().with(options).withClusterManager(provider).buildClustered().await();
+        Vertx vertx = Vertx.builder()
+                .with(options)
+                .withClusterManager(provider)
+                .buildClustered()
+                .await();
         started.add(vertx);
         return vertx;
     }
@@ -85,8 +89,12 @@ class ClusterTest {
         Vertx c = start("c");
         Await.until("both nodes", () -> first.getNodes().size() == 2);
         List<String> nodes = first.getNodes();
-        c.eventBus().consumer("echo", message -> message.reply("c")).completion().await();
-        c.deployVerticle(Idle.class.getName(), new DeploymentOptions().setHa(true)).await();
+        c.eventBus()
+                .consumer("echo", message -> message.reply("c"))
+                .completion()
+                .await();
+        c.deployVerticle(Idle.class.getName(), new DeploymentOptions().setHa(true))
+                .await();
         Future<Lock> lost = c.sharedData().getLock("account");
         lost.await();
         Counter counter = c.sharedData().getCounter("deposits").await();
@@ -109,7 +117,9 @@ class ClusterTest {
         assertEquals(1, a.deploymentIDs().size());
         Future<Long> onContext = lost.compose(lock -> counter.incrementAndGet());
         for (Future<?> write : List.of(map(c).put("owner", "c"), map(c).clear(), onContext)) {
-            assertEquals(DatabaseError.STALE_TOKEN, assertThrows(RejectedException.class, write::await).errorCode());
+            assertEquals(
+                    DatabaseError.STALE_TOKEN,
+                    assertThrows(RejectedException.class, write::await).errorCode());
         }
         assertEquals("a", map(c).get("owner").await());
         lost.await().release();
@@ -165,11 +175,18 @@ class ClusterTest {
     @Test
     void bad_input_fails_the_future_and_an_unreadable_value_can_be_overwritten() {
         Vertx a = start("a");
-        DistributedMap.of(consort.group("a"), SharedMap.storedName("my map"), Codec.of(byte[].class), Codec.of(byte[].class))
+        DistributedMap.of(
+                        consort.group("a"),
+                        SharedMap.storedName("my map"),
+                        Codec.of(byte[].class),
+                        Codec.of(byte[].class))
                 .put(new byte[] {1, 'k'}, new byte[] {99});
 
         for (Future<?> call : List.of(
-                map(a).get("k"), map(a).put("k", "v", 0), a.sharedData().getLock(""), a.sharedData().getCounter(""))) {
+                map(a).get("k"),
+                map(a).put("k", "v", 0),
+                a.sharedData().getLock(""),
+                a.sharedData().getCounter(""))) {
             assertThrows(IllegalArgumentException.class, call::await);
         }
         assertNull(map(a).put("k", "v").await());
@@ -191,7 +208,8 @@ class ClusterTest {
         ConsortClusterProvider provider = new ConsortClusterProvider(
                 Optional.empty(), () -> new ClusterSettings(Map.of("CONSORT_LOCAL", "true"), Map.of()));
 
-        Vertx vertx = Vertx.builder().withClusterManager(provider).buildClustered().await();
+        Vertx vertx =
+                Vertx.builder().withClusterManager(provider).buildClustered().await();
         started.add(vertx);
 
         assertEquals("127.0.0.1", provider.clusterHost());

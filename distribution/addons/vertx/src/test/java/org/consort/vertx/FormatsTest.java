@@ -70,7 +70,8 @@ class FormatsTest {
     }
 
     private static void assertRefused(String reason, Executable call) {
-        String message = String.valueOf(assertThrows(IllegalArgumentException.class, call).getMessage());
+        String message = String.valueOf(
+                assertThrows(IllegalArgumentException.class, call).getMessage());
         assertTrue(message.contains(reason), message);
     }
 
@@ -87,7 +88,8 @@ class FormatsTest {
         assertFrozen(
                 codec,
                 true,
-                hex("09aced0005737200116a6176612e6c616e672e426f6f6c65616ecd207280d59cfaee0200015a000576616c7565787001"));
+                hex(
+                        "09aced0005737200116a6176612e6c616e672e426f6f6c65616ecd207280d59cfaee0200015a000576616c7565787001"));
     }
 
     @Test

@@ -31,6 +31,7 @@ final class Catalog {
         catalog.add(CoordinationRows::addTo);
         catalog.add(QueueRows::addTo);
         catalog.add(TopicRows::addTo);
+        catalog.add(VertxRows::addTo);
         catalog.add(Catalog::addServers);
         catalog.add(ProcessRows::addTo);
         return List.copyOf(catalog.sections);
