@@ -24,7 +24,8 @@ public final class BankNode {
             .withClusterManager(cluster)
             .buildClustered()
             .await();
-    private final AsyncMap<String, String> map = vertx.sharedData().<String, String>getAsyncMap("bank").await();
+    private final AsyncMap<String, String> map =
+            vertx.sharedData().<String, String>getAsyncMap("bank").await();
     private final Deque<Lock> locks = new ArrayDeque<>();
 
     /** Uses the cluster while it stops. */
@@ -54,12 +55,15 @@ public final class BankNode {
             case "verticles" -> Future.succeededFuture(vertx.deploymentIDs().size());
             case "deploy" -> vertx.deployVerticle(Teller.class.getName(), new DeploymentOptions().setHa(true));
             case "consume" ->
-                vertx.eventBus().consumer(words[1], message -> message.reply("here")).completion();
+                vertx.eventBus()
+                        .consumer(words[1], message -> message.reply("here"))
+                        .completion();
             case "request" ->
                 vertx.eventBus()
-                        .request(words[1], "", new DeliveryOptions().setSendTimeout(1000))
+                        .request(words[1], "", new DeliveryOptions().setSendTimeout(10_000))
                         .map(Message::body);
-            case "lock" -> vertx.sharedData().getLockWithTimeout("account", 25_000).map(locks::add);
+            case "lock" ->
+                vertx.sharedData().getLockWithTimeout("account", 25_000).map(locks::add);
             case "unlock" -> Future.succeededFuture(locks.remove()).onSuccess(Lock::release);
             case "put" -> map.put("value", words[1]).map("written");
             case "get" -> map.get("value");

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 
 /** The settings of one test's nodes. Each has its own port, and the earlier nodes as its seeds. */
 final class TestCluster {
@@ -29,7 +30,11 @@ final class TestCluster {
     }
 
     List<String> nextJvmOptions() {
-        return nextNode().entrySet().stream().map(entry -> "-D" + entry).toList();
+        // The two flags shorten the start of a JVM.
+        return Stream.concat(
+                        Stream.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"),
+                        nextNode().entrySet().stream().map(entry -> "-D" + entry))
+                .toList();
     }
 
     ClusterManager nextManager() {
