@@ -177,7 +177,8 @@ public final class ConsortClusterProvider implements ClusterManager {
     @Override
     public void setNodeInfo(NodeInfo info, Completable<Void> promise) {
         nodeInfo = info;
-        Futures.call(vertx(), () -> joined().nodes().announce(info)).onComplete(promise);
+        // The first use of JSON loads too many classes for an event loop.
+        onOwnThread("join", () -> Blocking.join(joined().nodes().announce(info)), promise);
     }
 
     @Override
