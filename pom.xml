@@ -103,6 +103,7 @@
     <shedlock.version>7.10.1</shedlock.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <spring-integration.version>6.5.10</spring-integration.version>
+    <vertx.version>5.1.10</vertx.version>
     <slf4j.version>2.0.20</slf4j.version>
     <argLine/>
     <jvm.flags/>

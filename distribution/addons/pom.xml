@@ -29,6 +29,7 @@
     <module>shedlock</module>
     <module>spring-integration</module>
     <module>spring-boot</module>
+    <module>vertx</module>
   </modules>
 
   <properties>

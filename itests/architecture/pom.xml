@@ -263,6 +263,13 @@
         </dependency>
         <dependency>
           <groupId>org.consort</groupId>
+          <artifactId>consort-vertx</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
           <artifactId>consort-shedlock</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>

@@ -22,11 +22,11 @@ class AddonsTest {
      * services, and "feature" also occurs in the APIs of the JDK and of Karaf.
      */
     private static final Pattern NAMES = Pattern.compile("[Ss]cheduler|[\"/#]jobs?\\b|\\bJob|[Ee]tcd|ETCD|[Dd]eployer"
-            + "|springframework|shedlock|micrometer|\\bjfr\\b|flight.?recorder|\\b[Ff]eatures?\\b(?!\\()"
+            + "|springframework|shedlock|micrometer|vertx|\\bjfr\\b|flight.?recorder|\\b[Ff]eatures?\\b(?!\\()"
             + "|(consort[._-]|objects\\.|[/\"])standby|standby service");
 
     private static final Pattern ARTIFACTS = Pattern.compile(
-            "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|flight|spring|shedlock|micrometer)");
+            "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|flight|spring|shedlock|micrometer|vertx)");
 
     /** The few core files that are allowed to mention an add-on. None of them depends on the add-on. */
     private static final Set<String> EXCEPTIONS = Set.of(

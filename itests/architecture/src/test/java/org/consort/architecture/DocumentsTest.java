@@ -147,6 +147,7 @@ class DocumentsTest {
                 "docs/guide/extending.md",
                 "docs/guide/objects.md",
                 "docs/guide/spring.md",
+                "docs/guide/vertx.md",
                 "docs/guide/testing-applications.md",
                 "docs/guide/messages.md",
                 "docs/guide/from-jgroups.md",

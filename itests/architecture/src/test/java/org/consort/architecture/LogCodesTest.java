@@ -47,6 +47,7 @@ class LogCodesTest {
                 || module.path().equals(Module.OBJECTS)
                 || module.path().equals("abstractions/services")
                 || module.path().equals("distribution/addons/spring-boot")
+                || module.path().equals("distribution/addons/vertx")
                 || module.path().startsWith("transports/"))) {
             for (Path file : module.mainSources()) {
                 Matcher line = SAID.matcher(Repository.text(file));
@@ -71,8 +72,8 @@ class LogCodesTest {
                 bare,
                 "warnings without a code: take the next free one, and explain it in docs/reference/log-codes.md");
         if (!Repository.hasAddons()) {
-            // Without the add-ons, ignore the codes of the Spring Boot starter.
-            listed.removeIf(code -> code.startsWith("CONSORT-B"));
+            // Without the add-ons, ignore the codes of the Spring Boot starter and of Vert.x.
+            listed.removeIf(code -> code.matches("CONSORT-[BV].*"));
         }
         assertTrue(said.size() > 40, said.toString());
         assertEquals(

@@ -46,7 +46,7 @@ record Module(String path, Path folder) {
 
     private static final String MONITORING = "distribution/management/monitoring";
 
-    private static final String INTEGRATIONS = "distribution/addons/(micrometer|shedlock|spring-.*)";
+    private static final String INTEGRATIONS = "distribution/addons/(micrometer|shedlock|spring-.*|vertx)";
 
     /**
      * The launcher module. It may depend on the host, because its doctor command contacts seeds with the same handshake
