@@ -6,10 +6,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.consort.objects.DistributedMap;
+import org.consort.objects.EphemeralEntry;
 import org.consort.processes.Await;
 
 /** Writes to a distributed map. */
@@ -76,6 +78,19 @@ final class MapWriteRows {
                 Input.untouched("%d in flight", sizes.batch()),
                 Side.consort(this::replaceAsync),
                 Side.of("Hazelcast IMap.putAsync (no condition)", this::putAsyncIntoHazelcast));
+        rows.one(
+                "map.withMaximumSize",
+                Input.untouched("putAsync into a full cache of %d", sizes.rows() / 10),
+                Side.consort(this::putIntoCache),
+                Side.of(
+                        "map.putAsync without eviction",
+                        trial -> putInTurn(
+                                trial, Maps.consort(trial, byte[].class).first(), trial.size())));
+        rows.one(
+                "map.putEphemeral+remove",
+                Input.untouched("%d in flight", sizes.batch()),
+                Side.consort(this::putEphemeral),
+                Side.of("map.putAsync+removeAsync", this::putAndRemoveAsync));
         one("map.putAll+clear", Input.touched("%d entries", sizes.rows() / 10), this::putAllAndClear);
         one("map.replaceAll", Input.touched("%d entries", sizes.batch()), MapWriteRows::replaceAll);
         rows.one(
@@ -153,6 +168,36 @@ final class MapWriteRows {
         byte[] value = Data.bytes(sizes.smallBytes());
         var maps = Maps.fill(Maps.consort(trial, byte[].class), trial.size(), key -> value);
         return Operation.burst(trial.size(), (caller, key) -> maps.at(caller).replaceAsync(key, value, value));
+    }
+
+    private Operation putIntoCache(Trial trial) throws Exception {
+        return putInTurn(
+                trial, Maps.consort(trial, byte[].class).first().withMaximumSize(trial.size()), Integer.MAX_VALUE);
+    }
+
+    /** Fills a map, and then writes this many keys in turn. */
+    private Operation putInTurn(Trial trial, DistributedMap<Integer, byte[]> map, int keys) {
+        byte[] value = Data.bytes(sizes.smallBytes());
+        Maps.put(map, trial.size(), key -> value);
+        AtomicLong next = new AtomicLong(trial.size());
+        return Operation.burst(
+                sizes.batch(), (caller, number) -> map.putAsync((int) (next.getAndIncrement() % keys), value));
+    }
+
+    private Operation putEphemeral(Trial trial) throws Exception {
+        DistributedMap<Integer, byte[]> map = Maps.consort(trial, byte[].class).first();
+        byte[] value = Data.bytes(sizes.smallBytes());
+        return Operation.burst(trial.size(), (caller, key) -> {
+            EphemeralEntry entry = map.putEphemeral(key, value);
+            return entry.written().thenCompose(written -> entry.removeAsync());
+        });
+    }
+
+    private Operation putAndRemoveAsync(Trial trial) throws Exception {
+        DistributedMap<Integer, byte[]> map = Maps.consort(trial, byte[].class).first();
+        byte[] value = Data.bytes(sizes.smallBytes());
+        return Operation.burst(
+                trial.size(), (caller, key) -> map.putAsync(key, value).thenCompose(old -> map.removeAsync(key)));
     }
 
     private Operation putAsyncIntoHazelcast(Trial trial) throws Exception {
