@@ -1190,6 +1190,124 @@ paths:
             application/json:
               schema: { $ref: "#/components/schemas/Job" }
         default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/configurations:
+    parameters:
+      - $ref: "#/components/parameters/group"
+    get:
+      operationId: listConfigurations
+      summary: List the shared configurations
+      responses:
+        "200":
+          description: The latest version of each configuration, sorted by PID
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [configurations]
+                additionalProperties: false
+                properties:
+                  configurations:
+                    type: array
+                    items: { $ref: "#/components/schemas/ConfigurationVersion" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/configurations/{pid}:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - { name: pid, in: path, required: true, description: "A PID, or FACTORY~NAME", schema: { type: string } }
+    get:
+      operationId: getConfiguration
+      summary: Read the values of a shared configuration
+      security:
+        - token: []
+      parameters:
+        - { name: version, in: query, description: "Defaults to the latest version", schema: { type: integer } }
+      responses:
+        "200":
+          description: The version that has the requested values
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConfigurationVersion" }
+        default: { $ref: "#/components/responses/Problem" }
+    post:
+      operationId: setConfiguration
+      summary: Change keys of a shared configuration, or create it
+      security:
+        - token: []
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                set: { type: object, additionalProperties: { type: string }, description: "The values by KEY, or by KEY:TYPE" }
+                remove: { type: array, items: { type: string } }
+      responses:
+        "200":
+          description: The version that has the requested values
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConfigurationVersion" }
+        default: { $ref: "#/components/responses/Problem" }
+    delete:
+      operationId: deleteConfiguration
+      summary: Delete a shared configuration at all members
+      security:
+        - token: []
+      responses:
+        "200":
+          description: The version that has the requested values
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConfigurationVersion" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/configurations/{pid}/versions:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - { name: pid, in: path, required: true, description: "A PID, or FACTORY~NAME", schema: { type: string } }
+    get:
+      operationId: listConfigurationVersions
+      summary: List the kept versions of a shared configuration
+      security:
+        - token: []
+      responses:
+        "200":
+          description: The versions, the oldest first
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [versions]
+                additionalProperties: false
+                properties:
+                  versions:
+                    type: array
+                    items: { $ref: "#/components/schemas/ConfigurationVersion" }
+        default: { $ref: "#/components/responses/Problem" }
+  /v1/groups/{group}/configurations/{pid}/rollback:
+    parameters:
+      - $ref: "#/components/parameters/group"
+      - { name: pid, in: path, required: true, description: "A PID, or FACTORY~NAME", schema: { type: string } }
+    post:
+      operationId: rollBackConfiguration
+      summary: Restore an earlier version of a shared configuration
+      security:
+        - token: []
+      requestBody:
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                to: { type: integer, description: "Defaults to the version before the latest one" }
+      responses:
+        "200":
+          description: The version that has the requested values
+          content:
+            application/json:
+              schema: { $ref: "#/components/schemas/ConfigurationVersion" }
+        default: { $ref: "#/components/responses/Problem" }
   /v1/groups/{group}/standby:
     parameters:
       - $ref: "#/components/parameters/group"
@@ -1797,6 +1915,28 @@ components:
       properties:
         epoch: { type: integer }
         index: { type: integer }
+    ConfigurationVersion:
+      type: object
+      required: [pid, version, state]
+      additionalProperties: false
+      properties:
+        pid: { type: string }
+        version: { type: integer }
+        state: { type: string, enum: [present, deleted] }
+        member: { type: string, description: "The member that has stored the version" }
+        applied: { type: boolean, description: "In the list: whether this node has applied the version" }
+        local: { type: array, items: { type: string }, description: "In the list: the keys that stay at this node" }
+        changed: { type: array, items: { type: string }, description: "In the history: the keys that differ from the previous kept version" }
+        values:
+          type: array
+          items:
+            type: object
+            required: [key, type, value]
+            additionalProperties: false
+            properties:
+              key: { type: string }
+              type: { type: string, examples: [String, "int[]", "Collection<Long>"] }
+              value: { type: string }
     StandbyService:
       type: object
       required: [service, state, ready, failed]

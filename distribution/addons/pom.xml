@@ -22,6 +22,7 @@
     <module>scheduler/service</module>
     <module>scheduler/commands</module>
     <module>standby</module>
+    <module>config</module>
     <module>etcd</module>
     <module>webconsole</module>
     <module>flight-recorder</module>
@@ -83,6 +84,12 @@
     <dependency>
       <groupId>org.consort</groupId>
       <artifactId>consort-standby</artifactId>
+      <version>${project.version}</version>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.consort</groupId>
+      <artifactId>consort-config</artifactId>
       <version>${project.version}</version>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>

@@ -351,6 +351,13 @@
         </dependency>
         <dependency>
           <groupId>org.consort</groupId>
+          <artifactId>consort-config</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+          <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency>
+          <groupId>org.consort</groupId>
           <artifactId>consort-etcd</artifactId>
           <version>${project.version}</version>
           <scope>test</scope>

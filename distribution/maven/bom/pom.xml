@@ -213,6 +213,11 @@
       </dependency>
       <dependency>
         <groupId>org.consort</groupId>
+        <artifactId>consort-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.consort</groupId>
         <artifactId>consort-etcd</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -73,6 +73,12 @@
     <bundle>mvn:org.consort/consort-metrics/${project.version}</bundle>
   </feature>
 
+  <feature name="consort-config" version="${project.version}" description="Configurations and events that all members share">
+    <feature version="[${project.version},${project.version}]">consort-commands</feature>
+    <!-- Starts before the applications, so that they get the group's last version, and not the node's old file. -->
+    <bundle start-level="50">mvn:org.consort/consort-config/${project.version}</bundle>
+  </feature>
+
   <feature name="consort-etcd" version="${project.version}" description="The server for etcd clients">
     <feature version="[${project.version},${project.version}]">consort</feature>
     <bundle>mvn:org.consort/consort-etcd/${project.version}</bundle>

@@ -26,7 +26,7 @@ class AddonsTest {
             + "|(consort[._-]|objects\\.|[/\"])standby|standby service");
 
     private static final Pattern ARTIFACTS = Pattern.compile(
-            "<artifactId>consort-(features|deployer|scheduler|standby|etcd|webconsole|flight|spring|shedlock|micrometer|vertx)");
+            "<artifactId>consort-(config|features|deployer|scheduler|standby|etcd|webconsole|flight|spring|shedlock|micrometer|vertx)");
 
     /** The few core files that are allowed to mention an add-on. None of them depends on the add-on. */
     private static final Set<String> EXCEPTIONS = Set.of(

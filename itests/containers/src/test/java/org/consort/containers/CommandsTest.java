@@ -81,6 +81,12 @@ class CommandsTest {
         0 lock release % -> acked
         1 db drop t@ -> would be lost.* with --force
         0 db drop t@ --force -> REVISION
+        1 config list -> shares no configuration
+        1 config show app -> shares no configuration
+        1 config history app -> shares no configuration
+        1 config set app a=1 -> shares no configuration
+        1 config rollback app -> shares no configuration
+        1 config delete app -> shares no configuration
         0 standby list -> SERVICE STATE HOLDER
         1 standby move web --to b -> no standby service
         2 memory create m@ 4096 -> a size with a unit

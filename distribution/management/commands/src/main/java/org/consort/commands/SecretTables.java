@@ -21,6 +21,8 @@ final class SecretTables {
     static Optional<String> whySecret(String table, BiPredicate<String, Key> hasRow) {
         if (table.startsWith("scheduler.")) {
             return Optional.of("jobs run commands as the container's user");
+        } else if (table.equals("osgi.config") || table.equals("osgi.events")) {
+            return Optional.of("shared configurations and events control the applications of all members");
         }
         return table.startsWith("etcd.") || hasRow.test("etcd.auth", Key.of(table))
                 ? Optional.of("table '" + table + "' is protected by the users of the etcd front end")

@@ -130,6 +130,12 @@ class AccessMatrixTest {
 
     /** The access rules for the routes of the add-ons, in the same format. */
     private static final String ADDON_RULES = """
+            READ      GET ~/configurations
+            OPERATE   GET ~/configurations/{pid}
+            OPERATE   GET ~/configurations/{pid}/versions
+            OPERATE   POST ~/configurations/{pid}
+            OPERATE   POST ~/configurations/{pid}/rollback
+            OPERATE   DELETE ~/configurations/{pid}
             READ      GET ~/standby
             OPERATE   POST ~/standby/{service}/move
             OPERATE   GET ~/jobs
@@ -147,7 +153,8 @@ class AccessMatrixTest {
             OPERATE   DELETE ~/features/{feature}
             """;
 
-    private static final List<String> SECRET = List.of("scheduler.jobs", "etcd.auth", "with-etcd-users");
+    private static final List<String> SECRET =
+            List.of("scheduler.jobs", "etcd.auth", "with-etcd-users", "osgi.config", "osgi.events");
     private static final List<String> TABLES = Stream.concat(
                     Stream.of("t", "objects.leaders", "map.shedlock"), SECRET.stream())
             .toList();
