@@ -49,6 +49,7 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
     private final Selection selection;
     private final Runnable onChange;
     private final SavedStates states;
+    private final OwnWrites ownWrites = new OwnWrites();
     private final Map<String, Problem> unnamed = new ConcurrentSkipListMap<>();
     private Optional<ServiceRegistration<?>> registration = Optional.empty();
 
@@ -109,8 +110,14 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         }
         try {
             boolean isDeleted = event.getType() == ConfigurationEvent.CM_DELETED;
-            Optional<Map<String, Object>> properties =
-                    isDeleted ? Optional.empty() : find(pid).flatMap(ConfigAdminBridge::properties);
+            Optional<Configuration> found = isDeleted ? Optional.empty() : find(pid);
+            Optional<Map<String, Object>> properties = found.flatMap(ConfigAdminBridge::properties);
+            if (properties.isPresent()
+                    && ownWrites.hasReplacedEdit(
+                            pid, properties.get(), found.orElseThrow().getChangeCount())) {
+                reconciler.editReplaced(pid);
+                return;
+            }
             // A configuration that was deleted since this update has its own event.
             if (isDeleted || properties.isPresent()) {
                 observe(pid, event.getFactoryPid(), origin(), properties);
@@ -185,7 +192,7 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         writing.set(pid);
         try {
             if (properties.isPresent()) {
-                obtain(pid).updateIfDifferent(new Hashtable<>(properties.get()));
+                update(obtain(pid), properties.get());
             } else {
                 for (Configuration existing : find(pid).stream().toList()) {
                     existing.delete();
@@ -195,6 +202,19 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
             throw new IOException("the configuration is read-only at this node: make its file writable", e);
         } finally {
             writing.remove();
+        }
+    }
+
+    private void update(Configuration configuration, Map<String, Object> properties) throws IOException {
+        String pid = configuration.getPid();
+        long changeCount = Long.MIN_VALUE;
+        ownWrites.begins(pid, properties);
+        try {
+            if (configuration.updateIfDifferent(new Hashtable<>(properties))) {
+                changeCount = configuration.getChangeCount();
+            }
+        } finally {
+            ownWrites.ended(pid, changeCount);
         }
     }
 

@@ -385,7 +385,7 @@ final class LocalConfiguration {
         return List.copyOf(localValues.keySet());
     }
 
-    private void ignore(String why) {
+    void ignore(String why) {
         report("this node's file or edit is not used: " + why + ". To change the group's values, use 'config set'");
     }
 

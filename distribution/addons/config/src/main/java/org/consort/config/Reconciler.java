@@ -85,6 +85,12 @@ final class Reconciler {
         locked(() -> local.observe(observation));
     }
 
+    /** Reports an edit that was overwritten before it could be read. */
+    void editReplaced(String pid) {
+        LocalConfiguration local = configuration(pid);
+        locked(() -> local.ignore("a version from the group has replaced it at the same moment, so repeat it"));
+    }
+
     /** Reads from a configuration, if this node knows it. */
     <T> Optional<T> inspect(String pid, Function<LocalConfiguration, Optional<T>> reader) {
         return get(() -> Optional.ofNullable(configurations.get(pid)).flatMap(reader));
