@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.consort.Health.Problem;
 import org.consort.config.Observation.Origin;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.ThreadNames;
 import org.consort.spi.MalformedException;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
@@ -108,6 +109,11 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
                 || !selection.sharesPid(Objects.toString(event.getFactoryPid(), pid)) && !selection.sharesPid(pid)) {
             return;
         }
+        ThreadNames.hiddenDuring(() -> read(event));
+    }
+
+    private void read(ConfigurationEvent event) {
+        String pid = event.getPid();
         try {
             boolean isDeleted = event.getType() == ConfigurationEvent.CM_DELETED;
             Optional<Configuration> found = isDeleted ? Optional.empty() : find(pid);

@@ -9,6 +9,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.consort.config.Observation.Origin;
+import org.consort.internal.ByteOrderMark;
 import org.consort.spi.ByteReader;
 import org.consort.spi.ByteWriter;
 
@@ -111,7 +112,8 @@ final class LocalConfiguration {
     private void deleted(Origin origin) {
         held = Values.NONE;
         if (origin == Origin.FILE) {
-            localValues.clear();
+            // Variables go with their file. Secrets stay, because the group can't give them back.
+            localValues.keySet().removeIf(key -> !selection.isLocalKey(key));
             mayForgetVariables = true;
             fileName = "";
         }
@@ -120,6 +122,8 @@ final class LocalConfiguration {
         } else if (origin != Origin.FILE) {
             propose(Optional.empty());
         } else if (wanted().isPresent()) {
+            // The next file of that name may be an old one.
+            isFileOfThisRun = false;
             report("its file was removed, but the group keeps it. To delete it, run 'config delete " + pid + "'");
         } else {
             // A new file of that name is meant to create the configuration again.
@@ -141,6 +145,15 @@ final class LocalConfiguration {
                     case FOUND -> isWritten || !isFileOfThisRun;
                 };
         Optional<Object> revision = Optional.ofNullable(properties.get(REVISION));
+        if (isFile
+                && properties.keySet().stream().allMatch(LocalConfiguration::isAutomatic)
+                && wanted().filter(any -> !any.equals(Values.NONE)).isPresent()) {
+            fileStamp = stamp;
+            throw new IllegalArgumentException("its file is empty, perhaps because the disk is full");
+        } else if (properties.keySet().stream().anyMatch(ByteOrderMark::begins)) {
+            // The first line may be a secret or a comment, and its key does not show that any more.
+            throw new IllegalArgumentException("its file begins with a byte order mark: save it without one");
+        }
         Values values = split(seen, properties);
         Optional<Values> read = hasFile && !isKaraf ? Optional.of(heldWithFile) : readAt(revision);
         held = values;
@@ -151,10 +164,6 @@ final class LocalConfiguration {
             fileStamp = stamp;
         }
         if (isFile) {
-            if (properties.keySet().stream().allMatch(LocalConfiguration::isAutomatic)
-                    && wanted().filter(any -> !any.equals(Values.NONE)).isPresent()) {
-                throw new IllegalArgumentException("its file is empty, perhaps because the disk is full");
-            }
             fileRead(values, isWritten);
         } else if (isClient) {
             if (isKaraf) {

@@ -35,7 +35,12 @@ final class Selection {
             "*-key",
             "key",
             "pass",
-            "*.pass");
+            "*.pass",
+            "*_pass",
+            "*-pass",
+            "*dbpass",
+            "*encryptionkey",
+            "*signingkey");
 
     final String group;
     final List<String> topics;

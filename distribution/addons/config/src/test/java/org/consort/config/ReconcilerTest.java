@@ -127,6 +127,32 @@ class ReconcilerTest {
     }
 
     @Test
+    void a_secret_outlasts_an_empty_or_removed_file_and_a_file_that_returns_is_no_edit() {
+        a.saveFile(APP, Map.of("x", "2", "password", "p"));
+        settle();
+        a.saveFile(APP, Map.of());
+        settle();
+        a.removeFile(APP);
+        settle();
+        assertEquals(Map.of("x", "2", "password", "p"), a.effective(APP));
+
+        a.saveFile(APP, Map.of("x", "old"));
+        settle();
+
+        assertEquals(Map.of("x", "2"), b.effective(APP));
+        assertReports(a, "with other values for [x]");
+    }
+
+    @Test
+    void a_file_with_a_byte_order_mark_is_refused() {
+        a.saveFile(APP, Map.of("\u00ef\u00bb\u00bfpass", "secret", "x", "2"));
+        settle();
+
+        assertBothHave(Map.of("x", "1", "y", "1"));
+        assertReports(a, "byte order mark");
+    }
+
+    @Test
     void secrets_and_variables_stay_at_their_node_even_if_karaf_returns_them_resolved() {
         a.saveFile(APP, Map.of("x", "${env:X}", "y", "1", "db.Password", "p"));
         b.set(APP, "url", "$[secret:url]");

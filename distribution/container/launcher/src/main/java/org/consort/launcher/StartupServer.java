@@ -12,11 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
-import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import org.consort.commands.Json;
 import org.consort.internal.osgi.ConfigurationText;
 import org.consort.launcher.client.TextFile;
 
@@ -160,25 +157,20 @@ final class StartupServer implements Closeable {
 
     private static String answer(String request) {
         if (request.contains(" /health/live ")) {
-            return response("200 OK", "application/json", health("live", List.of()));
+            return response("200 OK", "application/json", "{\"status\":\"live\",\"reasons\":[]}");
         } else if (request.contains(" /health/")) {
-            return response("503 Service Unavailable", "application/json", health("not ready", List.of(WHY)));
+            return response(
+                    "503 Service Unavailable",
+                    "application/json",
+                    "{\"status\":\"not ready\",\"reasons\":[\"" + WHY + "\"]}");
         } else if (request.startsWith("GET / ") && request.contains("text/html")) {
             return response("503 Service Unavailable", "text/html", PAGE);
         }
-        Map<String, Object> problem = new LinkedHashMap<>();
-        problem.put("type", "urn:consort:problem:starting");
-        problem.put("title", "Starting");
-        problem.put("status", 503);
-        problem.put("detail", WHY);
-        return response("503 Service Unavailable", "application/problem+json", Json.text(problem));
-    }
-
-    private static String health(String status, List<String> reasons) {
-        Map<String, Object> health = new LinkedHashMap<>();
-        health.put("status", status);
-        health.put("reasons", reasons);
-        return Json.text(health);
+        return response(
+                "503 Service Unavailable",
+                "application/problem+json",
+                "{\"type\":\"urn:consort:problem:starting\",\"title\":\"Starting\",\"status\":503,\"detail\":\"" + WHY
+                        + "\"}");
     }
 
     private static String response(String status, String type, String body) {

@@ -11,6 +11,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.consort.internal.PlainTextLogger;
+import org.consort.internal.ThreadNames;
 import org.consort.spi.access.Role;
 import org.slf4j.Logger;
 
@@ -62,9 +63,9 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
             ApiResponse response =
                     execute(route, new ApiRequest(caller, found, target.length > 1 ? target[1] : "", body, node));
             if (!route.method().equals("GET") && (route.role() == Role.OPERATE || route.isLocalOnly())) {
-                AUDIT.info("{} status={}", caller, response.status());
+                ThreadNames.hiddenDuring(() -> AUDIT.info("{} status={}", caller, response.status()));
             } else if (!route.method().equals("GET")) {
-                AUDIT.debug("{} status={}", caller, response.status());
+                ThreadNames.hiddenDuring(() -> AUDIT.debug("{} status={}", caller, response.status()));
             }
             return response;
         } catch (RuntimeException e) {
@@ -138,7 +139,7 @@ public record LocalEndpoint(NodeServices node, BooleanSupplier isDisconnected) i
 
         @Override
         public void audit(String what) {
-            AUDIT.info("{} {}", this, what);
+            ThreadNames.hiddenDuring(() -> AUDIT.info("{} {}", this, what));
         }
 
         @Override
