@@ -54,6 +54,9 @@ final class AsyncWrites {
      */
     static final int REPEATS_LIMIT = 256;
 
+    /** Beyond that limit, a row that keeps batches smaller than this gets a queue of its own. */
+    private static final int FEW_WRITES = 16;
+
     private static final CompletableFuture<Void> SETTLED = CompletableFuture.completedFuture(null);
 
     /** The key of a write that clears its table. No row has it. */
@@ -351,11 +354,18 @@ final class AsyncWrites {
                 break;
             }
         }
+        boolean isHotRow = !isRowQueue
+                && !writes.isEmpty()
+                && repeats.get() > REPEATS_LIMIT
+                && sent.size() < FEW_WRITES
+                && batch.has(writes.getFirst().write().key());
         send(sent, isRowQueue, isRowQueue ? batch::send : batch::sendWithoutWaiting);
         if (!sent.isEmpty()) {
             Pending<?> waiting = sent.removeFirst();
             add(waiting.rowQueue(), waiting);
             sent.descendingIterator().forEachRemaining(writes::addFirst);
+        } else if (isHotRow) {
+            add(writes.getFirst().rowQueue(), writes.removeFirst());
         }
     }
 

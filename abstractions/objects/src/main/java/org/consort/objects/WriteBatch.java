@@ -210,6 +210,10 @@ final class WriteBatch {
         return true;
     }
 
+    boolean has(Key key) {
+        return keys.contains(key);
+    }
+
     /**
      * Sends the writes, and waits for their outcomes.
      *

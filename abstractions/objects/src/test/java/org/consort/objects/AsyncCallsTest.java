@@ -66,6 +66,22 @@ class AsyncCallsTest {
     }
 
     @Test
+    void burst_of_writes_to_one_key_keeps_its_order_and_does_not_hold_up_other_keys() {
+        List<CompletableFuture<Optional<Integer>>> burst = new ArrayList<>();
+        for (int i = 0; i < 2_000; i++) {
+            burst.add(map.putAsync("hot", i));
+        }
+        map.putAsync("other", 0).join();
+
+        for (int i = 1; i < burst.size(); i++) {
+            assertEquals(Optional.of(i - 1), burst.get(i).join());
+        }
+        Database database = group.get(Database.class);
+        assertTrue(database.get("map.m", Key.of("other")).orElseThrow().revision()
+                < database.get("map.m", Key.of("hot")).orElseThrow().revision());
+    }
+
+    @Test
     void unawaited_clear_keeps_its_place_among_writes_and_reads() {
         for (int round = 0; round < 20; round++) {
             for (int i = 0; i < 300; i++) {
