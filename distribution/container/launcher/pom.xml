@@ -171,6 +171,7 @@
       <resource>
         <directory>../../../api/${consort.target}/classes</directory>
         <includes>
+          <include>org/consort/internal/ByteOrderMark.class</include>
           <include>org/consort/internal/InvisibleCharacters.class</include>
           <include>org/consort/internal/Quantities.class</include>
           <include>org/consort/internal/osgi/ConfigurationLine.class</include>
