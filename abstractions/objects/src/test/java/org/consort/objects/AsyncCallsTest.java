@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,6 +22,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.consort.Group;
+import org.consort.GroupListener;
+import org.consort.Message;
 import org.consort.NotExecutedException;
 import org.consort.Outcome;
 import org.consort.database.Database;
@@ -68,10 +71,19 @@ class AsyncCallsTest {
     @Test
     void burst_of_writes_to_one_key_keeps_its_order_and_does_not_hold_up_other_keys() {
         List<CompletableFuture<Optional<Integer>>> burst = new ArrayList<>();
-        for (int i = 0; i < 2_000; i++) {
-            burst.add(map.putAsync("hot", i));
-        }
-        map.putAsync("other", 0).join();
+        CompletableFuture<CompletableFuture<?>> other = new CompletableFuture<>();
+        // No write completes during a callback, so the whole burst is queued.
+        group.listen(new GroupListener() {
+            @Override
+            public void onMessage(Message message) {
+                for (int i = 0; i < 1_000; i++) {
+                    burst.add(map.putAsync("hot", i));
+                }
+                other.complete(map.putAsync("other", 0));
+            }
+        });
+        group.submit(ByteBuffer.allocate(1)).join();
+        other.join().join();
 
         for (int i = 1; i < burst.size(); i++) {
             assertEquals(Optional.of(i - 1), burst.get(i).join());
