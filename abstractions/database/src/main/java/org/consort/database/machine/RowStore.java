@@ -216,7 +216,7 @@ final class RowStore {
         }
         eviction.free(heapBytes - (limitBytes - limitBytes / 4));
         if (last != lastWritten) {
-            // Sort the versions as a snapshot does, so that watches receive them in the same order at every member.
+            // Sort the versions as a snapshot does, because a transaction's budget counts those that it passes.
             List<RowVersion> versions = unpublished();
             versions.sort(RowVersion.BY_ROW);
             last = null;

@@ -113,6 +113,8 @@ class MarkedRowsTest {
         run(0, cached(T, "b", VALUE, 1));
 
         assertEquals(List.of(List.of(RowEvent.Kind.EXPIRED, RowEvent.Kind.PUT)), changes);
+        RowStore store = cluster.nodes.get(0).machine.state().store();
+        assertEquals(RowVersion.EXPIRED, store.history().after(store.revision() - 1).kind);
     }
 
     @Test
