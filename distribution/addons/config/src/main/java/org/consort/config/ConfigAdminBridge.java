@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import org.consort.Health.Problem;
@@ -51,6 +52,10 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
     private final Runnable onChange;
     private final SavedStates states;
     private final OwnWrites ownWrites = new OwnWrites();
+
+    /** The configurations that this add-on has written. Some may have been deleted since. */
+    private final Map<String, Configuration> written = new ConcurrentHashMap<>();
+
     private final Map<String, Problem> unnamed = new ConcurrentSkipListMap<>();
     private Optional<ServiceRegistration<?>> registration = Optional.empty();
 
@@ -116,7 +121,7 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         String pid = event.getPid();
         try {
             boolean isDeleted = event.getType() == ConfigurationEvent.CM_DELETED;
-            Optional<Configuration> found = isDeleted ? Optional.empty() : find(pid);
+            Optional<Configuration> found = isDeleted ? Optional.empty() : findQuickly(pid);
             Optional<Map<String, Object>> properties = found.flatMap(ConfigAdminBridge::properties);
             if (properties.isPresent()
                     && ownWrites.hasReplacedEdit(
@@ -214,6 +219,7 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
     private void update(Configuration configuration, Map<String, Object> properties) throws IOException {
         String pid = configuration.getPid();
         long changeCount = Long.MIN_VALUE;
+        written.put(pid, configuration);
         ownWrites.begins(pid, properties);
         try {
             if (configuration.updateIfDifferent(new Hashtable<>(properties))) {
@@ -247,6 +253,19 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         List<Problem> all = new ArrayList<>(reconciler.problems());
         all.addAll(unnamed.values());
         return all;
+    }
+
+    /**
+     * Like {@link #find}, but does not wait for a write of this add-on. Felix lists no configuration while it stores
+     * one, and that write would then have replaced the edit that the listener has come to read.
+     */
+    private Optional<Configuration> findQuickly(String pid) throws IOException {
+        try {
+            Optional<Configuration> known = Optional.ofNullable(written.get(pid));
+            return known.map(Configuration::getPid).isPresent() ? known : find(pid);
+        } catch (IllegalStateException deleted) {
+            return find(pid);
+        }
     }
 
     private Optional<Configuration> find(String pid) throws IOException {
