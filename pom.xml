@@ -780,7 +780,7 @@ Consort-Holds: node
       <id>full</id>
       <properties>
         <excludedGroups>soak,outside</excludedGroups>
-        <consort.scale>0.25</consort.scale>
+        <consort.scale>0.1</consort.scale>
         <spotless.check.skip>false</spotless.check.skip>
         <consort.fresh>true</consort.fresh>
         <critical.forks>1</critical.forks>

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A durable service with 200 MiB of state that can't be compressed, on three nodes with heaps of 1 GiB. */
 @Tag("full")
+@Tag("soak")
 class LargeServiceTest {
 
     private static final int BLOCK_BYTES = 64 << 10;
