@@ -43,7 +43,8 @@ class TemplateLinkageTest {
     void templates_link_only_to_stable_or_versioned_elements(@TempDir Path classes) {
         List<String> arguments = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d", classes.toString()));
         templates.stream()
-                .filter(file -> Repository.name(file).matches("docs/templates/(?!spring-boot|vertx).*/src/main/.*\\.java"))
+                .filter(file ->
+                        Repository.name(file).matches("docs/templates/(?!spring-boot|vertx).*/src/main/.*\\.java"))
                 .forEach(file -> arguments.add(file.toString()));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, null, errors, arguments.toArray(String[]::new));
