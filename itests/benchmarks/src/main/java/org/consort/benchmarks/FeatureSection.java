@@ -20,11 +20,12 @@ final class FeatureSection {
             ## Every feature
 
             Each row compares a feature with another product, or with a baseline such as Consort's own ordered message. The two sides took turns in
-            [short runs](../internals/benchmarks.md#every-feature), with all members in one JVM, so these figures differ from those in the other tables.
-            Losses are bold. A star means that the JIT compiler still took more than a fifth of the processor time.
+            [short runs](../internals/benchmarks.md#every-feature). Except in `start`, `etcd`, `http`, `cli` and `idle`, all members of a Java product shared one JVM.
+            An empty cell repeats the cell above it. There is one caller unless the input names more.
+            A star means that the JIT compiler still took more than a fifth of the processor time.
 
-            | feature | input | callers | Consort | peer or baseline | its result | Consort is |
-            |---|---|---|---|---|---|---|
+            | feature | input | Consort | peer or baseline | its result | Consort is |
+            |---|---|---|---|---|---|
             """;
 
     private FeatureSection() {}
@@ -32,17 +33,27 @@ final class FeatureSection {
     /** Returns the section, or an empty text if the lines contain no row of such a table. */
     static String of(List<String> lines) {
         List<String> rows = new ArrayList<>();
+        String[] above = {};
         for (String line : lines) {
             if (line.startsWith("| ") && !line.startsWith(HEADER)) {
-                rows.add(row(line.substring(2, line.length() - 2).split(" \\| ", -1)));
+                String[] cells = line.substring(2, line.length() - 2).split(" \\| ", -1);
+                rows.add(row(cells, above));
+                above = cells;
             }
         }
         return rows.isEmpty() ? "" : TEXT + String.join("", rows);
     }
 
-    private static String row(String[] cells) {
+    private static String row(String[] cells, String[] above) {
+        String feature = unlessRepeated(cells, above, 0);
+        String input = cells[1] + (cells[2].equals("1") ? "" : ", " + cells[2] + " callers");
+        String peer = unlessRepeated(cells, above, 5);
         String verdict = verdict(cells[8].split(" ", 2)[0]) + (isCompiling(cells[9]) ? " \\*" : "");
-        return "| " + String.join(" | ", cells[0], cells[1], cells[2], cells[3], cells[5], cells[6], verdict) + " |\n";
+        return "| " + String.join(" | ", feature, input, cells[3], peer, cells[6], verdict) + " |\n";
+    }
+
+    private static String unlessRepeated(String[] cells, String[] above, int column) {
+        return column < above.length && cells[column].equals(above[column]) ? "" : cells[column];
     }
 
     private static String verdict(String ratio) {

@@ -4,12 +4,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.consort.benchmarks.BarChart.Bar;
 import org.consort.benchmarks.BarChart.Category;
 import org.consort.benchmarks.BarChart.Panel;
@@ -36,40 +38,25 @@ final class ResultsPage {
     private static final String BEFORE = """
             # Performance
 
-            These results are for three members that run as processes on one machine, %s.
-            A result with a range is the median of several runs, in which the products took turns. Every other result says "one run".
-            Runs on this machine differ by a fifth or more, so a factor between 0.8 and 1.25 from one run shows no clear difference.
+            Three members ran as processes on one machine, %s. Unless a table names a link or a delay, they talked over the loopback.
+            A result with a range is the median of several runs, in which the products took turns. A difference of less than a quarter
+            between single runs can be noise. The machine's speed also varies between tables, by up to a factor of two.
 
-            Three JVMs on few cores spend a long time compiling their code. A run with the option `warm=auto` is therefore measured only when
-            the JIT compiler takes less than 5 %% of the processor time. The column *warm-up* shows how long that took, and the column
-            *after 15 s* shows the operations per second while the JVMs were still compiling. In other runs, `warm` is a fixed time in milliseconds.
+            A run with `warm=auto` is measured once the JIT compiler takes less than 5 %% of the processor time. The column *warm-up* shows
+            how long that took, and *after 15 s* shows the rate before then. [Benchmarks](../internals/benchmarks.md) explains the other options, and has the commands.
+            `itests/benchmarks/run page` generates this page from [performance.txt](performance.txt).
 
-            `itests/benchmarks/run page` generates this page from [performance.txt](performance.txt). To run the benchmarks
-            yourself, see [Benchmarks](../internals/benchmarks.md).
+            ![Results by product](performance.svg)
             """;
 
     private static final String LINKS = """
 
             ## Links with a limited rate
 
-            Between machines, the link is usually the limit. In the next three tables, `tc tbf` limits what each member can send, and each sender tries
-            to keep 8 MB outstanding. Without multicast, no protocol can deliver more than n/(n − 1) times the link's rate, or
-            the link's rate if there is one sender. That limit includes the headers of TCP and IP, so about 96 % is the most that can be reached.
-            The quorum protocol's leader sends everything to both followers, so it can reach only half of that.
-            The *small write* increments a counter meanwhile. All products ran without the optimizing JIT compiler here, because it would compete for the two cores.
-            """;
-
-    private static final String SUMMARY = """
-
-            ## Summary
-
-            The table compares Consort's best result with the best result of any other product. A factor above 1 means
-            that Consort is better. Unless the links are limited or delayed, the members talk over the loopback, where the processors are the limit.
-
-            | | Consort | best other product | factor | runs |
-            |---|---|---|---|---|
-            %s
-            ![Results by product](performance.svg)
+            In the next three tables, `tc tbf` limits what each member can send, and each sender tries to keep 8 MB outstanding.
+            The *limit* is what a protocol without multicast can deliver: n/(n − 1) times the link's rate, or the link's rate if there is one sender.
+            The headers of TCP and IP take 4 % of it. The quorum protocol can reach only half, because its leader sends everything to both followers.
+            The *small write* increments a counter meanwhile. The optimizing JIT compiler was off, because it would compete for the cores.
             """;
 
     private static final String AFTER = """
@@ -78,30 +65,20 @@ final class ResultsPage {
 
             - **Uniform delivery.** Consort and Raft deliver a message only when it will survive the crash of the member
               that delivers it. JGroups' sequencers do not guarantee this, which saves them a round trip.
-            - **Storage.** Unless noted, all data is in memory or in an in-memory file system. jgroups-raft writes its log
-              there without fsync.
+            - **Storage.** Unless noted, all data is in memory or in an in-memory file system.
             - **Hazelcast** keeps each entry on two of the three members, and does not order writes to different keys. Its locks are those of `IMap`,
-              which have no fencing tokens. Consort keeps everything on all members.
-            - **Asynchronous writes** ran with two threads in the JVM's common pool. With the default on two cores, which is one thread, Hazelcast reached only a tenth of this rate.
-            - **Versions.** `itests/benchmarks/pom.xml` lists the releases of the other Java products. etcd is version 3.4, from Debian 12.
-            - **Batches.** The machine's speed varies by up to a factor of two between batches, so compare only results within one table.
+              which have no fencing tokens. Its asynchronous writes need two threads in the JVM's common pool.
+            - **Versions.** `itests/benchmarks/pom.xml` lists the releases of the other Java products. etcd is version 3.4.
             - **Idle nodes** ran with the JVM's defaults. Their figures include Consort's crash reporter, a second JVM. Resident
-              memory counts the JDK's files once for each JVM, although they are shared; private memory leaves them out.
-            - **JVMs.** With three members under load, each had 1 GiB of pre-touched heap and used G1. Otherwise the products ran with their defaults,
-              except for the options in the last column.
-            - **Two cores.** All three members shared them. With a core for each thread, products that busy-poll would
-              gain more than the others.
+              memory counts the JDK's shared files once for each JVM; private memory leaves them out.
+            - **JVMs** under load had 1 GiB of pre-touched heap and used G1. The products ran with their defaults, except for the listed options.
+            - **Cores.** With a core for each thread, products that busy-poll would gain more than the others.
             """;
 
-    private static final String SILENCE_TABLE = """
+    private static final String SILENCE_TEXT =
+            "The fault lasts `time` ms. A longer wait means that the product did not resume until the fault was over.\n\n";
 
-
-            The fault lasts `time` ms. A longer wait means that the product did not resume until the fault was over. Rows
-            that name another victim or one direction are [variants](../internals/benchmarks.md#silent-members).
-
-            | | result | range | victim serves again after, ms | most acknowledged writes lost | options |
-            |---|---|---|---|---|---|
-            """;
+    private static final String ONE_RUN = "one run";
 
     private static final String MEMBERS = "3";
 
@@ -113,10 +90,6 @@ final class ResultsPage {
 
         Topic(String title, String work, String size, String measured) {
             this(title, work, size, measured, Kind.PLAIN);
-        }
-
-        boolean isMoreBetter() {
-            return List.of("msgs_s", "link_pct").contains(measured);
         }
 
         boolean isOf(ResultLine run) {
@@ -292,7 +265,6 @@ final class ResultsPage {
             page.summary.add(line);
         }
         List<Panel> panels = new ArrayList<>();
-        StringBuilder best = new StringBuilder();
         StringBuilder links = new StringBuilder();
         StringBuilder tables = new StringBuilder();
         for (Topic topic : TOPICS) {
@@ -300,12 +272,7 @@ final class ResultsPage {
             if (!runs.isEmpty()) {
                 panels.add(new Panel(
                         topic.title(), runs.stream().map(run -> bar(run, topic)).toList()));
-                best.append(compared(topic, runs));
-                if (topic.kind() == Kind.SILENCE) {
-                    silenceTable(topic, runs, tables);
-                } else {
-                    table(topic, runs, topic.kind().limitsLinks() ? links : tables);
-                }
+                table(topic, runs, topic.kind().limitsLinks() ? links : tables);
             }
         }
         if (tables.isEmpty() && links.isEmpty()) {
@@ -315,10 +282,9 @@ final class ResultsPage {
         Files.writeString(
                 folder.resolve("performance.md"),
                 BEFORE.formatted(page.machine)
-                        + SUMMARY.formatted(best)
-                        + FeatureSection.of(lines)
                         + (links.isEmpty() ? "" : LINKS + links)
                         + tables
+                        + FeatureSection.of(lines)
                         + AFTER);
         Files.writeString(folder.resolve("performance.svg"), BarChart.draw(panels));
         Files.write(folder.resolve("performance.txt"), lines);
@@ -363,52 +329,70 @@ final class ResultsPage {
                 .toList();
     }
 
+    /** Appends a topic's table. It has no empty columns, and what all of its runs have in common stands below it. */
     private static void table(Topic topic, List<ResultLine> runs, StringBuilder text) {
-        List<Column> columns = new ArrayList<>(topic.kind().columns());
-        if (runs.stream().anyMatch(run -> run.has("warm_s"))) {
-            columns.addAll(0, WARM_UP_COLUMNS);
+        Map<String, List<String>> columns = new LinkedHashMap<>();
+        cells(topic)
+                .forEach((title, cell) ->
+                        columns.put(title, runs.stream().map(cell).toList()));
+        columns.values().removeIf(cells -> cells.stream().allMatch(String::isEmpty));
+        List<String> notes = new ArrayList<>();
+        if (columns.remove("range", Collections.nCopies(runs.size(), ONE_RUN))) {
+            notes.add("One run each.");
         }
-        text.append("\n## %s\n\n| | result | range | %s | options |\n|---|---|---|%s---|\n"
+        String options = options(runs.get(0));
+        if (columns.remove("options", Collections.nCopies(runs.size(), options))) {
+            notes.add("Options: " + options + ".");
+        }
+
+        text.append("\n## %s\n\n%s| | %s |\n|---|%s\n"
                 .formatted(
                         topic.title(),
-                        columns.stream().map(Column::title).collect(Collectors.joining(" | ")),
+                        topic.kind() == Kind.SILENCE ? SILENCE_TEXT : "",
+                        String.join(" | ", columns.keySet()),
                         "---|".repeat(columns.size())));
-        for (ResultLine run : runs) {
-            Bar bar = bar(run, topic);
-            text.append("| %s | %s | %s | %s | %s |%n"
-                    .formatted(
-                            bar.label(),
-                            BarChart.format(bar.median()),
-                            range(run, bar),
-                            columns.stream()
-                                    .map(column -> median(run, column.key()))
-                                    .collect(Collectors.joining(" | ")),
-                            options(run)));
+        for (int row = 0; row < runs.size(); row++) {
+            text.append("| ").append(bar(runs.get(row), topic).label());
+            for (List<String> cells : columns.values()) {
+                text.append(" | ").append(cells.get(row));
+            }
+            text.append(" |\n");
         }
+        text.append(notes.isEmpty() ? "" : "\n" + String.join(" ", notes) + "\n");
+    }
+
+    /** Returns the title of each possible column of a topic, with the function that fills it. */
+    private static Map<String, Function<ResultLine, String>> cells(Topic topic) {
+        Map<String, Function<ResultLine, String>> cells = new LinkedHashMap<>();
+        cells.put("result", run -> BarChart.format(bar(run, topic).median()));
+        cells.put("range", run -> range(run, bar(run, topic)));
+        if (topic.kind() == Kind.SILENCE) {
+            cells.put("victim serves again after, ms", ResultsPage::returnMillis);
+            cells.put("most acknowledged writes lost", ResultsPage::mostLost);
+        } else {
+            Stream.concat(WARM_UP_COLUMNS.stream(), topic.kind().columns().stream())
+                    .filter(column -> !column.key().equals(topic.measured()))
+                    .forEach(column -> cells.put(column.title(), run -> median(run, column.key())));
+        }
+        cells.put("options", ResultsPage::options);
+        return cells;
     }
 
     private static String range(ResultLine run, Bar bar) {
         return run.count("runs") == 1
-                ? "one run"
+                ? ONE_RUN
                 : "%s to %s in %d runs"
                         .formatted(BarChart.format(bar.min()), BarChart.format(bar.max()), run.count("runs"));
     }
 
-    private static void silenceTable(Topic topic, List<ResultLine> runs, StringBuilder text) {
-        text.append("\n## ").append(topic.title()).append(SILENCE_TABLE);
-        for (ResultLine run : runs) {
-            Bar bar = bar(run, topic);
-            String back = run.has("back_ms") ? BarChart.format(Double.parseDouble(median(run, "back_ms"))) : "";
-            String never = run.has("never_back") ? " (not back in " + run.text("never_back") + " runs)" : "";
-            text.append("| %s | %s | %s | %s | %s | %s |%n"
-                    .formatted(
-                            bar.label(),
-                            BarChart.format(bar.median()),
-                            range(run, bar),
-                            (back + never).strip(),
-                            Math.round(Double.parseDouble(run.text("lost").replaceAll(".*\\.\\.|]", ""))),
-                            options(run)));
-        }
+    private static String returnMillis(ResultLine run) {
+        String back = run.has("back_ms") ? BarChart.format(Double.parseDouble(median(run, "back_ms"))) : "";
+        String never = run.has("never_back") ? " (not back in " + run.text("never_back") + " runs)" : "";
+        return (back + never).strip();
+    }
+
+    private static String mostLost(ResultLine run) {
+        return String.valueOf(Math.round(Double.parseDouble(run.text("lost").replaceAll(".*\\.\\.|]", ""))));
     }
 
     private static String median(ResultLine run, String key) {
@@ -447,47 +431,6 @@ final class ResultsPage {
     /** Returns true if the run's threads write without waiting for their previous write to complete. */
     private static boolean isPipelined(ResultLine run) {
         return run.text("work").equals("put") && run.number("window") > 1;
-    }
-
-    /**
-     * Returns a table row that compares Consort's best result with the best result of the other products, or an empty
-     * string if either is missing.
-     */
-    private static String compared(Topic topic, List<ResultLine> runs) {
-        boolean hasPublicApi = runs.stream().anyMatch(run -> run.text("peer").equals("consort-api"));
-        List<ResultLine> comparable = runs.stream()
-                .filter(run -> !(hasPublicApi && isInHost(run)))
-                .filter(run -> !isPipelined(run))
-                .filter(run -> !(run.has("groups") && run.has("warm")))
-                .filter(run -> topic.kind() != Kind.SILENCE
-                        || topic.kind().labelSuffix(run).isEmpty())
-                .toList();
-        Optional<ResultLine> ours = best(topic, comparable, Category.OURS);
-        Optional<ResultLine> others = best(topic, comparable, Category.OTHERS);
-        if (topic.kind() == Kind.PACED || topic.kind() == Kind.SCALED || ours.isEmpty() || others.isEmpty()) {
-            return "";
-        }
-        Bar consort = bar(ours.get(), topic);
-        Bar other = bar(others.get(), topic);
-        double times = consort.median() / other.median();
-        long count = Math.min(ours.get().count("runs"), others.get().count("runs"));
-        return "| %s | %s (%s) | %s (%s) | **%s** | %s |%n"
-                .formatted(
-                        topic.title(),
-                        BarChart.format(consort.median()),
-                        consort.label(),
-                        BarChart.format(other.median()),
-                        other.label(),
-                        String.format(Locale.ROOT, "%.2f", topic.isMoreBetter() ? times : 1 / times),
-                        count == 1 ? "one run" : "medians of " + count);
-    }
-
-    /** Prefers the results with the most runs, so that a single lucky run does not displace a median. */
-    private static Optional<ResultLine> best(Topic topic, List<ResultLine> runs, Category category) {
-        return runs.stream()
-                .filter(run -> bar(run, topic).category() == category)
-                .max(Comparator.<ResultLine>comparingLong(run -> run.count("runs"))
-                        .thenComparingDouble(run -> bar(run, topic).median() * (topic.isMoreBetter() ? 1 : -1)));
     }
 
     private static String options(ResultLine run) {

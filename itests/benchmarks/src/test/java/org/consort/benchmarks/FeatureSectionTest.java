@@ -16,14 +16,14 @@ class FeatureSectionTest {
                 "| put | 1 B | 48 | 200/s | 5 | peer | 100/s | 9 | 0.50 (0.4 to 0.6) | 1, 21 |",
                 "| put | 1 B | 1 | 1.0/s | 5 | peer | 1,200/s | 9 | 1,200 | 1, - | 10 | 1.0 | 1.0 |",
                 "| get | 1 B | 1 | 100/s | 5 | peer | 110/s | 9 | 1.1 (1.0 to 1.2) | -, - |",
-                "| cli | get | 1 | 100/s | 5 | peer | not measured: no peer | - | - | -, - |"));
+                "| cli | get | 1 | 100/s | 5 | other | not measured: no peer | - | - | -, - |"));
 
         assertEquals(
                 List.of(
-                        "| put | 1 B | 48 | 200/s | peer | 100/s | 2.0 times better \\* |",
-                        "| put | 1 B | 1 | 1.0/s | peer | 1,200/s | **1,200 times worse** |",
-                        "| get | 1 B | 1 | 100/s | peer | 110/s | about equal |",
-                        "| cli | get | 1 | 100/s | peer | not measured: no peer | not compared |"),
+                        "| put | 1 B, 48 callers | 200/s | peer | 100/s | 2.0 times better \\* |",
+                        "|  | 1 B | 1.0/s |  | 1,200/s | **1,200 times worse** |",
+                        "| get | 1 B | 100/s |  | 110/s | about equal |",
+                        "| cli | get | 100/s | other | not measured: no peer | not compared |"),
                 section.lines().dropWhile(line -> !line.startsWith("| put")).toList());
     }
 

@@ -39,13 +39,7 @@ class ResultsPageTest {
                 page.contains("| Consort, ring, in the host | 1,000 | 900 to 1,100 in 3 runs | 2.00 | 40.0 | 3.10 |"),
                 page);
         assertTrue(page.contains("| JGroups SEQUENCER | 200 | one run | 9.00 |  |  | `window=256` |"), page);
-        assertTrue(
-                page.contains("| 1,000 (Consort, ring, in the host) | 200 (JGroups SEQUENCER) | **5.00** | one run |"),
-                page);
-        assertTrue(
-                page.contains(
-                        "| 60.0 (Consort, quorum, from the leader, in the host) | 150 (JGroups SEQUENCER) | **2.50** |"),
-                page);
+        assertTrue(page.contains("| Consort, quorum, from the leader, in the host | 60.0 |"), page);
         assertTrue(page.contains("| Consort, ring, 5 members, in the host | 500 |"), page);
         assertTrue(page.contains("| Consort, ring, 5,000/s, in the host | 70"), page);
         assertTrue(page.indexOf("JGroups SEQUENCER |") < page.indexOf("Consort, ring, in the host |"), page);
@@ -53,7 +47,7 @@ class ResultsPageTest {
     }
 
     @Test
-    void network_cut_results_show_the_recovery_time_and_the_summary_uses_only_the_default_scenario() throws Exception {
+    void network_cut_results_show_the_recovery_time_and_the_lost_writes() throws Exception {
         String cut = " work=cut size=1024 n=3 time=15000 ";
         Path results = Files.write(
                 folder.resolve("results"),
@@ -66,7 +60,6 @@ class ResultsPageTest {
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
-        assertTrue(page.contains("| 200 (Consort, ring) | 1,000 (etcd) | **5.00** |"), page);
         assertTrue(page.contains("| Consort, ring, youngest, drop in | 100 | one run | 300 | 0 |"), page);
         assertTrue(page.contains("| 700 (not back in 1 runs) | 2 | `time=15000` |"), page);
     }
@@ -79,27 +72,27 @@ class ResultsPageTest {
     }
 
     @Test
-    void summary_shows_the_public_api_result_even_if_the_internal_host_result_is_faster() throws Exception {
-        String all = " work=all size=1024 n=3 ";
+    void table_has_no_empty_columns_and_states_once_what_its_runs_have_in_common() throws Exception {
+        String all = " work=all size=1024 n=3 warm=40000 ";
         Path results = Files.write(
                 folder.resolve("results"),
-                List.of(
-                        "peer=consort" + all + "warm=40000 msgs_s=900",
-                        "peer=consort-api" + all + "warm=40000 msgs_s=500",
-                        "peer=consort-api" + all + "protocol=quorum warm=40000 msgs_s=400",
-                        "peer=jgroups-tcp" + all + "msgs_s=100",
-                        "peer=jgroups-tcp-seq2" + all + "warm=30000 msgs_s=200"));
+                List.of("peer=consort-api" + all + "msgs_s=500", "peer=jgroups-tcp-seq2" + all + "msgs_s=200"));
 
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
+        assertTrue(page.contains("""
+                | | result |
+                |---|---|
+                | JGroups SEQUENCER2 | 200 |
+                | Consort, ring | 500 |
 
-        assertTrue(page.contains("| 500 (Consort, ring) | 200 (JGroups SEQUENCER2) | **2.50** |"), page);
-        assertTrue(page.contains("| Consort, quorum | 400 |"), page);
+                One run each. Options: `warm=40000`.
+                """), page);
     }
 
     @Test
-    void summary_compares_the_cpu_use_of_idle_nodes_even_where_consort_uses_more() throws Exception {
+    void page_shows_the_cpu_use_of_idle_nodes_with_their_warm_up_time() throws Exception {
         Path results = Files.write(
                 folder.resolve("results"),
                 List.of(
@@ -112,13 +105,13 @@ class ResultsPageTest {
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
-        assertTrue(page.contains("| 2.0 (Consort, etcd front end) | 1.0 (etcd) | **0.50** |"), page);
-        assertTrue(page.contains("| 20.0 (Consort, ring, after 5 s) | 8.0 (JGroups, after 5 s) | **0.40** |"), page);
+        assertTrue(page.contains("| etcd | 1.0 |\n| Consort, etcd front end | 2.0 |"), page);
+        assertTrue(page.contains("| Consort, ring, after 120 s | 5.0 |"), page);
+        assertTrue(page.contains("| Consort, ring, after 5 s | 20.0 |"), page);
     }
 
     @Test
-    void page_shows_warm_up_time_and_early_rate_and_its_summary_prefers_a_median_to_a_faster_single_run()
-            throws Exception {
+    void page_shows_warm_up_time_and_early_rate() throws Exception {
         String put = " work=put size=1024 n=3 warm=auto window=1 ";
         Path results = Files.write(
                 folder.resolve("results"),
@@ -132,8 +125,7 @@ class ResultsPageTest {
         ResultsPage.write(results, folder);
 
         String page = Files.readString(folder.resolve("performance.md"));
-        assertTrue(page.contains("| | result | range | warm-up, s | after 15 s, ops/s | CPU"), page);
+        assertTrue(page.contains("| | result | range | warm-up, s | after 15 s, ops/s |"), page);
         assertTrue(page.contains("| Consort, ring | 400 | 300 to 500 in 2 runs | 120.0 | 50.0 |"), page);
-        assertTrue(page.contains("| 400 (Consort, ring) | 200 (Hazelcast) | **2.00** | medians of 2 |"), page);
     }
 }
