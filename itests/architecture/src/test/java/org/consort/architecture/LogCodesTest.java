@@ -21,7 +21,7 @@ class LogCodesTest {
     private static final Pattern SAID = Pattern.compile("\\b(?:LOG|log)\\.(?:warn|error)\\(\\s*(.{0,40})");
     private static final Pattern CODED = Pattern.compile("\"(CONSORT-[A-Z]\\d{3}) .*");
     private static final Pattern LISTED =
-            Pattern.compile("(?m)^\\| `(CONSORT-[A-Z]\\d{3})` \\| [^|]{5,} \\| [^|]{5,} \\| [^|]{5,} \\|$");
+            Pattern.compile("(?m)^\\| `(CONSORT-[A-Z]\\d{3})` \\| [^|]{5,} \\| [^|]{5,} \\|$");
 
     /** The launcher is exempt, because the API is not on a container's class path. */
     @Test
@@ -38,7 +38,7 @@ class LogCodesTest {
     }
 
     @Test
-    void each_warning_has_a_code_with_its_cause_and_remedy() {
+    void each_warning_has_a_code_with_its_meaning_and_remedy() {
         Set<String> said = new TreeSet<>();
         List<String> bare = new ArrayList<>();
         for (Module module : Repository.modules(module -> module.path().equals(Module.HOST)
