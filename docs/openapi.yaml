@@ -4,7 +4,7 @@ info:
   version: "1"
   summary: HTTP API for Consort groups
   description: >
-    Access to the groups of a Consort node. docs/reference/http.md is the manual, with an example of each call. Errors are problem details (RFC 9457).
+    Access to the groups of a Consort node. docs/reference/http.md is the manual, with examples. Errors are problem details (RFC 9457).
   license:
     name: Apache-2.0
     identifier: Apache-2.0
