@@ -52,6 +52,16 @@
       <artifactId>consort-junit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.framework</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.felix</groupId>
+      <artifactId>org.apache.felix.configadmin</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!--
       These libraries are embedded in the jar of consort-commands, but 'mvn test' builds no jars, so the tests need them
       directly.

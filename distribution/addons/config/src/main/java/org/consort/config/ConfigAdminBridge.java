@@ -12,8 +12,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
 import org.consort.Health.Problem;
@@ -52,10 +50,6 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
     private final Runnable onChange;
     private final SavedStates states;
     private final OwnWrites ownWrites = new OwnWrites();
-
-    /** The configurations that this add-on has written. Some may have been deleted since. */
-    private final Map<String, Configuration> written = new ConcurrentHashMap<>();
-
     private final Map<String, Problem> unnamed = new ConcurrentSkipListMap<>();
     private Optional<ServiceRegistration<?>> registration = Optional.empty();
 
@@ -95,7 +89,7 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
                 new Hashtable<>(Map.of(CM_RANKING, 0, "config.plugin.id", Selection.PID))));
         for (Configuration each : list(null)) {
             try {
-                observe(each.getPid(), each.getFactoryPid(), Origin.FOUND, properties(each));
+                observe(each.getPid(), each.getFactoryPid(), Origin.FOUND, ownWrites.lastUpdate(each));
             } catch (IllegalStateException deleted) {
                 // The listener has seen the deletion.
             }
@@ -121,18 +115,13 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         String pid = event.getPid();
         try {
             boolean isDeleted = event.getType() == ConfigurationEvent.CM_DELETED;
-            Optional<Configuration> found = isDeleted ? Optional.empty() : findQuickly(pid);
-            Optional<Map<String, Object>> properties = found.flatMap(ConfigAdminBridge::properties);
-            if (properties.isPresent()
-                    && ownWrites.hasReplacedEdit(
-                            pid, properties.get(), found.orElseThrow().getChangeCount())) {
-                reconciler.editReplaced(pid);
-                return;
-            }
-            // A configuration that was deleted since this update has its own event.
+            Optional<Map<String, Object>> properties =
+                    isDeleted ? Optional.empty() : find(pid).flatMap(ownWrites::lastUpdate);
             if (isDeleted || properties.isPresent()) {
                 observe(pid, event.getFactoryPid(), origin(), properties);
                 onChange.run();
+            } else {
+                reconciler.editReplaced(pid);
             }
         } catch (IOException | IllegalStateException e) {
             LOG.warn("{}", Reconciler.describe(pid, "an edit can't be read, and is not shared: " + e));
@@ -203,7 +192,7 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         writing.set(pid);
         try {
             if (properties.isPresent()) {
-                update(obtain(pid), properties.get());
+                ownWrites.write(obtain(pid), properties.get());
             } else {
                 for (Configuration existing : find(pid).stream().toList()) {
                     existing.delete();
@@ -213,20 +202,6 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
             throw new IOException("the configuration is read-only at this node: make its file writable", e);
         } finally {
             writing.remove();
-        }
-    }
-
-    private void update(Configuration configuration, Map<String, Object> properties) throws IOException {
-        String pid = configuration.getPid();
-        long changeCount = Long.MIN_VALUE;
-        written.put(pid, configuration);
-        ownWrites.begins(pid, properties);
-        try {
-            if (configuration.updateIfDifferent(new Hashtable<>(properties))) {
-                changeCount = configuration.getChangeCount();
-            }
-        } finally {
-            ownWrites.ended(pid, changeCount);
         }
     }
 
@@ -255,19 +230,6 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         return all;
     }
 
-    /**
-     * Like {@link #find}, but does not wait for a write of this add-on. Felix lists no configuration while it stores
-     * one, and that write would then have replaced the edit that the listener has come to read.
-     */
-    private Optional<Configuration> findQuickly(String pid) throws IOException {
-        try {
-            Optional<Configuration> known = Optional.ofNullable(written.get(pid));
-            return known.map(Configuration::getPid).isPresent() ? known : find(pid);
-        } catch (IllegalStateException deleted) {
-            return find(pid);
-        }
-    }
-
     private Optional<Configuration> find(String pid) throws IOException {
         return list("(service.pid=" + pid.replaceAll("[\\\\*()]", "\\\\$0") + ")").stream()
                 .findFirst();
@@ -280,13 +242,5 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException("invalid filter", e);
         }
-    }
-
-    private static Optional<Map<String, Object>> properties(Configuration configuration) {
-        return Optional.ofNullable(configuration.getProperties()).map(dictionary -> {
-            Map<String, Object> map = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-            Collections.list(dictionary.keys()).forEach(key -> map.put(key, dictionary.get(key)));
-            return map;
-        });
     }
 }

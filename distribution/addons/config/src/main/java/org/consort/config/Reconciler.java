@@ -85,10 +85,10 @@ final class Reconciler {
         locked(() -> local.observe(observation));
     }
 
-    /** Reports an edit that was overwritten before it could be read. */
+    /** Reports an edit whose configuration was deleted or overwritten before the edit could be read. */
     void editReplaced(String pid) {
         LocalConfiguration local = configuration(pid);
-        locked(() -> local.ignore("a version from the group has replaced it at the same moment, so repeat it"));
+        locked(() -> local.ignore("another change has replaced it at the same moment, so repeat it"));
     }
 
     /** Reads from a configuration, if this node knows it. */
