@@ -16,9 +16,9 @@ record ByteTally(long sizeBytes, long sumOfSquares) {
         return counter.tally();
     }
 
-    static ByteTally of(byte[] saved) throws IOException {
+    static ByteTally of(Checkpoint saved) throws IOException {
         Counter counter = new Counter();
-        counter.write(saved);
+        saved.open().transferTo(counter);
         return counter.tally();
     }
 

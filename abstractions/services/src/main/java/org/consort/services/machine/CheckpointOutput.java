@@ -3,8 +3,10 @@ package org.consort.services.machine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.zip.CRC32C;
 
@@ -120,5 +122,15 @@ final class CheckpointOutput extends OutputStream {
      *
      * @param pieces the bytes of the state; the receiver owns the queue, and removes the pieces as it processes them
      */
-    record SavedState(Deque<byte[]> pieces, int checksum) {}
+    record SavedState(Deque<byte[]> pieces, int checksum) {
+
+        /** Removes all pieces, and returns them as chunks. */
+        List<Chunk> takeChunks(boolean compresses) {
+            List<Chunk> chunks = new ArrayList<>();
+            while (!pieces.isEmpty()) {
+                chunks.add(compresses ? Chunk.of(pieces.remove()) : Chunk.uncompressed(pieces.remove()));
+            }
+            return chunks;
+        }
+    }
 }

@@ -1,18 +1,13 @@
 package org.consort.services.machine;
 
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
-import org.consort.internal.ObjectNotes;
 import org.consort.service.Replicated;
 import org.consort.service.ServiceSpec;
 import org.consort.services.release.CollectionField;
@@ -20,22 +15,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The user's object of a replica. It makes sure that a loaded state keeps nothing of an earlier one: it takes a fresh
- * object from the supplier, or else checks that the only object can return to its initial state. It also checks that
+ * object from the supplier, or else returns the only object to its {@link InitialState}. It also checks that
  * {@code load} removes the {@link InitialEntries}. Confined to the object's executor.
  */
 final class ServiceObject {
 
-    /** An object whose initial state is larger is not checked, because that state would stay in memory. */
-    private static final int INITIAL_STATE_BYTES = 1 << 20;
-
-    /** Equal states may differ in size by this fraction, for example if a hash table is compressed in another order. */
-    private static final int SLACK_DIVISOR = 4;
-
-    private static final String INITIAL_STATE = "initial state";
-    private static final String INITIAL_SIZES = "initial sizes";
-
     private final ServiceSpec<?> spec;
     private final InitialEntries entries;
+    private final InitialState initial;
     private final String remedy;
 
     /** The object that the supplier made for the last load, if any. */
@@ -48,6 +35,7 @@ final class ServiceObject {
     ServiceObject(ServiceSpec<?> spec, ObjectProgress progress, String remedy) {
         this.spec = spec;
         this.entries = spec.stateless() ? new InitialEntries() : new InitialEntries(spec.object());
+        this.initial = new InitialState(spec.object());
         this.remedy = remedy;
         this.supplied = progress.field("supplied", new AtomicReference<@Nullable Object>());
     }
@@ -66,7 +54,7 @@ final class ServiceObject {
     void save(OutputStream out) throws IOException {
         refuseIfAtRisk();
         if (spec.supplier().isEmpty() && !entries.isEmpty()) {
-            rememberInitialState();
+            initial.remember();
         }
         ((Replicated) get()).save(out);
     }
@@ -96,10 +84,10 @@ final class ServiceObject {
         if (saved.isEmpty()) {
             return;
         }
-        Map<String, Integer> sizes = sizes(fields);
+        Map<String, Integer> sizes = CollectionField.sizes(fields, get());
         ByteTally before = ByteTally.of((Replicated) get());
         replaceState(saved.get().open());
-        Optional<String> kept = grownField(sizes, fields);
+        Optional<String> kept = CollectionField.grown(sizes, fields, get());
         if (kept.isPresent() && !ByteTally.of((Replicated) get()).equals(before)) {
             fault = Optional.of("its load method keeps entries that the constructor has added to the field '"
                     + kept.get() + "'. Clear that field in load" + remedy);
@@ -112,11 +100,7 @@ final class ServiceObject {
         try {
             CheckpointOutput out = new CheckpointOutput(limitBytes, true);
             save(out);
-            List<Chunk> chunks = new ArrayList<>();
-            for (Deque<byte[]> pieces = out.finish().pieces(); !pieces.isEmpty(); ) {
-                chunks.add(Chunk.of(pieces.remove()));
-            }
-            return Optional.of(Checkpoint.of(0, 0, 0, chunks));
+            return Optional.of(Checkpoint.of(0, 0, 0, out.finish().takeChunks(true)));
         } catch (IOException | RuntimeException | Error e) {
             // The object is unchanged, and its next checkpoint reports that it can't save.
             return Optional.empty();
@@ -127,7 +111,7 @@ final class ServiceObject {
         unload();
         fresh().ifPresent(supplied::set);
         if (!isSupplied()) {
-            rememberInitialState();
+            initial.remember();
         }
         ((Replicated) get()).load(state);
     }
@@ -144,23 +128,6 @@ final class ServiceObject {
         return made == spec.object() ? Optional.empty() : Optional.of(made);
     }
 
-    private void rememberInitialState() {
-        Map<String, Object> notes = ObjectNotes.of(spec.object());
-        notes.computeIfAbsent(INITIAL_SIZES, key -> sizes(CollectionField.allOf(spec.object())));
-        notes.computeIfAbsent(INITIAL_STATE, key -> saveInitialState());
-    }
-
-    private Optional<byte[]> saveInitialState() {
-        BoundedOutput out = new BoundedOutput(INITIAL_STATE_BYTES);
-        try {
-            ((Replicated) spec.object()).save(out);
-            return Optional.of(out.toByteArray());
-        } catch (IOException | RuntimeException e) {
-            // Only the check is lost. If the object can't save a later state either, its checkpoint reports that.
-            return Optional.empty();
-        }
-    }
-
     /**
      * Drops the loaded state.
      *
@@ -168,36 +135,10 @@ final class ServiceObject {
      */
     void unload() throws IOException {
         supplied.set(null);
-        Map<String, Object> notes = ObjectNotes.of(spec.object());
-        if (notes.get(INITIAL_STATE) instanceof Optional<?> note && note.orElse(null) instanceof byte[] initial) {
-            Replicated object = (Replicated) spec.object();
-            object.load(new ByteArrayInputStream(initial));
-            ByteTally after = ByteTally.of(object);
-            if (after.sizeBytes() > initial.length + initial.length / SLACK_DIVISOR
-                    || (!after.equals(ByteTally.of(initial))
-                            && notes.get(INITIAL_SIZES) instanceof Map<?, ?> sizes
-                            && grownField(sizes, CollectionField.allOf(object)).isPresent())) {
-                throw new KeptEntriesException(
-                        "its load method keeps a part of the earlier state: after it has loaded its"
-                                + " initial " + initial.length + " bytes, it saves " + after.sizeBytes()
-                                + " other bytes. Clear the object in load"
-                                + (entries.isEmpty() ? ", or register it with Services.replicateWith" : "")
-                                + remedy);
-            }
+        Optional<String> kept = initial.restore();
+        if (kept.isPresent()) {
+            throw new KeptEntriesException(
+                    kept.get() + ". With Services.replicateWith, each state gets a fresh object" + remedy);
         }
-    }
-
-    private Map<String, Integer> sizes(List<CollectionField> fields) {
-        return fields.stream()
-                .collect(Collectors.groupingBy(
-                        CollectionField::name, Collectors.summingInt(field -> field.sizeIn(get()))));
-    }
-
-    /** Returns the name of a field that has more entries than before. */
-    private Optional<String> grownField(Map<?, ?> before, List<CollectionField> fields) {
-        return sizes(fields).entrySet().stream()
-                .filter(now -> before.get(now.getKey()) instanceof Integer size && now.getValue() > size)
-                .map(Map.Entry::getKey)
-                .findFirst();
     }
 }

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.jar.JarFile;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -72,6 +73,16 @@ final class ApplicationClasses {
                     .forEach(fields::add);
         }
         return fields;
+    }
+
+    /** Returns true if an object has a field that refers to another object, and is not among its state fields. */
+    boolean hasOtherReferences(Class<?> actual) {
+        List<Field> state = stateFields(actual);
+        return Stream.<Class<?>>iterate(actual, Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> Arrays.stream(type.getDeclaredFields()))
+                .anyMatch(field -> !Modifier.isStatic(field.getModifiers())
+                        && !field.getType().isPrimitive()
+                        && !state.contains(field));
     }
 
     /**

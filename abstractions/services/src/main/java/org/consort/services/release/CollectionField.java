@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +124,21 @@ public final class CollectionField {
     /** Returns the number of entries, or 0 if the object has no such place. */
     public int sizeIn(Object root) {
         return entriesIn(root).map(Collection::size).orElse(0);
+    }
+
+    /** Returns the number of entries that an object has in the given fields, by their names. */
+    public static Map<String, Integer> sizes(List<CollectionField> fields, Object root) {
+        return fields.stream()
+                .collect(Collectors.groupingBy(
+                        CollectionField::name, Collectors.summingInt(field -> field.sizeIn(root))));
+    }
+
+    /** Returns the name of a field that has more entries than {@link #sizes} has found before. */
+    public static Optional<String> grown(Map<?, ?> before, List<CollectionField> fields, Object root) {
+        return sizes(fields, root).entrySet().stream()
+                .filter(now -> before.get(now.getKey()) instanceof Integer size && now.getValue() > size)
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     private Optional<Object> valueIn(Object root) {

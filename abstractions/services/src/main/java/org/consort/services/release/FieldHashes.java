@@ -7,6 +7,7 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.math.MathContext;
+import java.nio.Buffer;
 import java.time.Clock;
 import java.time.Period;
 import java.time.ZoneId;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -57,6 +59,9 @@ public final class FieldHashes {
 
     private final ApplicationClasses application;
     private final Map<Object, Long> known = new IdentityHashMap<>();
+
+    /** False once a place was skipped that may hold entries. */
+    private boolean isComplete = true;
 
     private FieldHashes(Object root) {
         this.application = new ApplicationClasses(root.getClass());
@@ -97,6 +102,13 @@ public final class FieldHashes {
         return hashes;
     }
 
+    /** Returns one hash for all fields, unless the object has a place that may hold entries and is not hashed. */
+    public static OptionalLong ofWhole(Object object) {
+        FieldHashes hasher = new FieldHashes(object);
+        long hash = hasher.hashOwnObject(object, 0);
+        return hasher.isComplete ? OptionalLong.of(hash) : OptionalLong.empty();
+    }
+
     /** Returns the value of a field if it is one of the application's objects, and has not been seen yet. */
     private Optional<Object> nested(Field field, Object owner) {
         try {
@@ -132,6 +144,7 @@ public final class FieldHashes {
             field.setAccessible(true);
             return hash(field.get(owner), depth + 1);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
+            isComplete = false;
             return OPAQUE;
         }
     }
@@ -142,8 +155,10 @@ public final class FieldHashes {
         } else if (value instanceof Enum<?> constant) {
             return hashText(constant.name());
         } else if (isDefinedByText(value)) {
+            isComplete &= !(value instanceof Buffer);
             return hashText(value.toString());
         } else if (depth > MAX_DEPTH) {
+            isComplete = false;
             return OPAQUE;
         }
         Long earlier = known.putIfAbsent(value, OPAQUE);
@@ -161,6 +176,7 @@ public final class FieldHashes {
     }
 
     private long hashOwnObject(Object object, int depth) {
+        isComplete &= !application.hasOtherReferences(object.getClass());
         long hash = hashClass(object);
         for (Field field : application.stateFields(object.getClass())) {
             hash = combine(hash, hashField(field, object, depth));
@@ -188,7 +204,7 @@ public final class FieldHashes {
     }
 
     /** Returns the elements of a container. */
-    private static Iterable<?> elements(Object value) throws ReflectiveOperationException {
+    private Iterable<?> elements(Object value) throws ReflectiveOperationException {
         if (value instanceof Object[] array) {
             return Arrays.asList(array);
         } else if (value instanceof Annotation && value instanceof Proxy) {
@@ -199,6 +215,7 @@ public final class FieldHashes {
             }
             return elements;
         } else if (!isOfJdk(value) && !isLocalCollection(value)) {
+            isComplete = false;
             return List.of();
         } else if (value instanceof Collection<?> collection) {
             return collection;
@@ -208,10 +225,11 @@ public final class FieldHashes {
                     .iterator();
         } else if (value instanceof Optional<?> optional) {
             return optional.stream().toList();
+        } else if (value instanceof AtomicReference<?> reference) {
+            return Optional.ofNullable(reference.get()).stream().toList();
         }
-        return value instanceof AtomicReference<?> reference
-                ? Optional.ofNullable(reference.get()).stream().toList()
-                : List.of();
+        isComplete &= value instanceof Number;
+        return List.of();
     }
 
     /** Returns false for the clients of remote collections, whose elements change and may be slow to read. */

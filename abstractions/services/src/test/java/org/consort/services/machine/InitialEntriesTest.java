@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a {@code load} which keeps the constructor's entries is reported, and that a correct one is not. */
 class InitialEntriesTest {
@@ -198,6 +200,34 @@ class InitialEntriesTest {
         }
     }
 
+    /** It keeps its entries where they can't be counted, and they are few beside the rest of its state. */
+    private static final class CarelessJournal implements Seats, Replicated {
+        private final int headerBytes;
+        private final ByteArrayOutputStream journal = new ByteArrayOutputStream();
+
+        CarelessJournal(int headerBytes) {
+            this.headerBytes = headerBytes;
+        }
+
+        @Override
+        public CompletableFuture<List<Integer>> swap(int taken, int freed) {
+            journal.write(freed);
+            return CompletableFuture.completedFuture(List.of(journal.size()));
+        }
+
+        @Override
+        public void save(OutputStream out) throws IOException {
+            out.write(new byte[headerBytes]);
+            journal.writeTo(out);
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            in.skipNBytes(headerBytes);
+            in.transferTo(journal);
+        }
+    }
+
     private final Cluster cluster = new Cluster(2);
     private final Seats seats = cluster.at(0).proxy(Seats.class, NAME);
 
@@ -288,6 +318,21 @@ class InitialEntriesTest {
         run(1, objects, ServiceSpec.ACTIVE, true);
 
         assertEquals(List.of(2, 3, 4), cluster.settled(seats.swap(1, 4)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2 << 20})
+    void single_object_is_reported_for_one_kept_byte(int headerBytes) {
+        run(0, () -> new CarelessJournal(headerBytes), ServiceSpec.ACTIVE, true);
+        cluster.settled(seats.swap(0, 3));
+
+        cluster.at(1)
+                .replicate(Seats.class, NAME, new CarelessJournal(headerBytes))
+                .release("2")
+                .active();
+        cluster.tick(5);
+
+        assertTrue(messages().contains("keeps a part of the earlier state"), messages());
     }
 
     @Test
