@@ -38,6 +38,7 @@ import org.consort.spi.Blocking;
 import org.consort.testkit.sim.Seeds;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,7 @@ class RandomFaultsTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("full")
     void guarantees_of_all_objects_hold_under_random_faults(long seed) throws Exception {
         Random random = new Random(seed);
         List<Fault> faults = new ArrayList<>(List.of(Fault.values()));

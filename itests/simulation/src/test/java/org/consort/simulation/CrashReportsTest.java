@@ -117,6 +117,7 @@ class CrashReportsTest {
 
     /** The other member may have accepted the view with the joiner, but does not know whether it is committed. */
     @Test
+    @Tag("full")
     void group_continues_if_the_leader_crashes_while_it_admits_a_joiner() {
         for (long gap = 25; gap <= 65; gap++) {
             List<Schedule.Timed> faults =

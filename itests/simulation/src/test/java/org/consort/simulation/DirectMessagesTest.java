@@ -189,6 +189,7 @@ class DirectMessagesTest {
         }
 
         @Test
+        @Tag("full")
         void a_message_and_its_reply_may_have_64_mib() {
             cluster.startAll("a", "b");
             receiveAt("b", request -> request.reply(request.payload()));

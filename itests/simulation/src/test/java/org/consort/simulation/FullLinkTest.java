@@ -61,6 +61,7 @@ class FullLinkTest {
         "quorum, 3, 2,   50,    8000, RELIABLE,     5, 0.9,   150",
         "quorum, 3, 3,   20,   32768, RELIABLE,    10, 0.9,   500"
     })
+    @Tag("full")
     void saturated_links_cause_no_lease_expiry_leader_change_or_exclusion(
             String protocol,
             int members,

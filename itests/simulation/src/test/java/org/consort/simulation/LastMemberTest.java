@@ -13,6 +13,7 @@ import org.consort.testkit.sim.RandomSchedules;
 import org.consort.testkit.sim.Schedule;
 import org.consort.testkit.sim.Seeds;
 import org.consort.testkit.sim.SimResult;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -40,6 +41,7 @@ class LastMemberTest {
     /** Only the processes crash, either at the same time or one after the other. They are not restarted. */
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 5, 20, 60, 200, 1_000})
+    @Tag("full")
     void the_last_member_continues_at_once_when_the_processes_of_the_others_crash(long gapMillis) {
         for (long seed = 1; seed <= Seeds.scaled(20, 4); seed++) {
             int members = 2 + (int) seed % 4;

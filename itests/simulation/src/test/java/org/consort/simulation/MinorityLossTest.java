@@ -25,6 +25,7 @@ class MinorityLossTest {
     }
 
     @FixedSeeds(200)
+    @Tag("full")
     void durable_group_continues_after_losing_a_minority(Seeds.Chunk seeds) {
         seeds.forEach(QuorumRuns.DURABLE_MINORITY_LOSS::pass);
     }

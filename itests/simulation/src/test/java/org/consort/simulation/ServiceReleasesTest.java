@@ -19,6 +19,7 @@ class ServiceReleasesTest {
     private static final int MAX_SEEDS = 200;
 
     @FixedSeeds(200)
+    @Tag("full")
     void acknowledged_results_stay_valid_across_releases(Seeds.Chunk seeds) {
         Map<String, Integer> counts = new TreeMap<>();
         seeds.forEach(seed -> OperatorRun.runWithService(seed, ReleaseFlaw.NONE)

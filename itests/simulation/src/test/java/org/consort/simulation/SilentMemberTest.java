@@ -129,6 +129,7 @@ class SilentMemberTest {
 
     @ParameterizedTest
     @MethodSource("table")
+    @Tag("full")
     void clients_on_the_majority_side_wait_at_most_400_ms_when_members_fall_silent_or_return(
             Stack stack, Failure failure) {
         List<Victims> possible = VICTIMS.stream()

@@ -41,6 +41,7 @@ import org.consort.testkit.sim.SimResult;
 import org.consort.testkit.sim.Trace;
 import org.consort.testkit.sim.VirtualClock;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,6 +63,7 @@ class StackChangeTest {
 
     /** While all members are alive, a protocol change loses no message, at any delivery level. */
     @Test
+    @Tag("full")
     void every_member_delivers_every_message_at_every_delivery_level_across_protocol_changes() {
         for (int seed = 1; seed <= Seeds.scaled(2); seed++) {
             Schedule schedule = Schedule.quiet(seed, 3).load(new Schedule.Load(3_000, 400, 100_000, 0.1));
@@ -170,6 +172,7 @@ class StackChangeTest {
     }
 
     @Test
+    @Tag("full")
     void random_schedules_really_contain_stack_changes() {
         long most = LongStream.rangeClosed(1, 10)
                 .map(seed -> RingRuns.STACKS.run(seed).history().events().stream()

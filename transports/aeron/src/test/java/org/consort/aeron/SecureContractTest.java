@@ -4,7 +4,9 @@ import java.util.Map;
 import org.consort.spi.Settings;
 import org.consort.spi.transport.Transport;
 import org.consort.testkit.transport.SecureTransportContract;
+import org.junit.jupiter.api.Tag;
 
+@Tag("full")
 class SecureContractTest extends SecureTransportContract {
 
     @Override

@@ -27,6 +27,7 @@ import org.consort.spi.transport.ChannelRequest;
 import org.consort.testkit.transport.Await;
 import org.consort.testkit.transport.RecordingHandler;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +50,7 @@ class TlsRenewalTest {
     }
 
     @Test
+    @Tag("full")
     void unusable_files_are_reported_and_do_not_replace_a_good_certificate() throws IOException {
         Tls tls = new Tls(files);
         tls.requireName(new MemberId("a", 1));

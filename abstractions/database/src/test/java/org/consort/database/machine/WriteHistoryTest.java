@@ -19,6 +19,7 @@ import org.consort.database.DatabaseSnapshot;
 import org.consort.database.Key;
 import org.consort.spi.model.Snapshot;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which row versions are retained for open snapshots while rows are overwritten repeatedly. */
@@ -146,6 +147,7 @@ class WriteHistoryTest {
 
     /** A lagging reader reads the oldest entries of the history just as the writer is about to overwrite them. */
     @Test
+    @Tag("full")
     void concurrent_reader_of_the_oldest_history_entries_skips_no_write() throws InterruptedException {
         WriteHistory history = new WriteHistory(0);
         RowVersions row = new RowVersions(new Table("t", 1, 1), KEY);

@@ -14,6 +14,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -31,6 +32,7 @@ class BootstrapTest {
                     .with("bootstrap", "always"));
 
     @Test
+    @Tag("full")
     void newly_bootstrapped_server_delays_client_requests_until_its_static_members_have_joined() throws Exception {
         try (EtcdServer server = EtcdServer.start(consort.group("a"), Map.of("port", "0"));
                 Socket grpc = new Socket(InetAddress.getLoopbackAddress(), server.port())) {

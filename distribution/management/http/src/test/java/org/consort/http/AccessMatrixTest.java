@@ -219,14 +219,19 @@ class AccessMatrixTest {
     @ParameterizedTest
     @MethodSource("rules")
     void exactly_the_clients_with_enough_rights_are_admitted(Rule rule) throws InterruptedException {
+        // Each lock costs two writes to the disk.
+        boolean needsLock = rule.toString().contains("{lock}");
         for (String table : TABLES) {
             for (Client client : Client.values()) {
-                LockHandle lock = database()
-                        .lock(LockRequest.shared(table, Key.of("held")))
-                        .join();
+                LockHandle lock = needsLock
+                        ? database()
+                                .lock(LockRequest.shared(table, Key.of("held")))
+                                .join()
+                        : new LockHandle(1, Receipt.NONE);
                 long revision = database().revision();
                 int status = send(client, rule, table, lock).status();
-                boolean isUntouched = Outcome.of(database().unlock(lock)).join().isDone()
+                boolean isUntouched = (!needsLock
+                                || Outcome.of(database().unlock(lock)).join().isDone())
                         && database().revision() == revision;
 
                 String what = client + " gets " + status + " with table " + table;

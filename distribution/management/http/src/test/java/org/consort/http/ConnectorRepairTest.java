@@ -45,6 +45,7 @@ class ConnectorRepairTest {
 
     /** The connection that nobody serves also takes the connector to its limit. */
     @Test
+    @Tag("full")
     void a_connector_with_a_dead_selector_is_replaced_and_reported_until_it_answers() throws Exception {
         endSelectorThread();
         try (Socket waiting = new Socket(connector().getHost(), connector().getLocalPort())) {

@@ -95,6 +95,7 @@ class ProbesTest {
     }
 
     @Test
+    @Tag("full")
     void liveness_fails_if_the_member_halts_unexpectedly_but_not_if_it_leaves_on_request() throws Exception {
         var asked = applications.start(consort.group("a"), AVAILABILITY);
         consort.group("a").leave().join();

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what happens when a member with a running job is partitioned from its group and excluded. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
+@Tag("full")
 class AbsenceTest {
 
     @RegisterExtension

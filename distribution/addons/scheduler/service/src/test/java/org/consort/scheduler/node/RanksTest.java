@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * command of such a job.
  */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "jobs run only on Linux")
+@Tag("full")
 class RanksTest {
 
     @TempDir
