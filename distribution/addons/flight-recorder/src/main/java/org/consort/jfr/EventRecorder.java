@@ -3,6 +3,7 @@ package org.consort.jfr;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import jdk.jfr.FlightRecorder;
 import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
@@ -42,7 +43,11 @@ public final class EventRecorder {
      */
     private static void emit(Runnable event) {
         try {
-            event.run();
+            // The first use of an event class loads Flight Recorder. On a busy machine, that holds up the group's
+            // callbacks for seconds, so it is left to whoever starts a recording.
+            if (FlightRecorder.isInitialized()) {
+                event.run();
+            }
         } catch (LinkageError e) {
             LOG.warn(
                     "an event could not be written to Java Flight Recorder: {}. In a custom OSGi framework, set"

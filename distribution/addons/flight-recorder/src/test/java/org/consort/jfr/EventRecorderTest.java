@@ -10,6 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import jdk.jfr.EventType;
+import jdk.jfr.FlightRecorder;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
@@ -17,19 +19,42 @@ import org.consort.Group;
 import org.consort.GroupListener;
 import org.consort.MemberId;
 import org.consort.ProtocolStack;
+import org.consort.Registration;
 import org.consort.junit.ConsortExtension;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-@Tag("full")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class EventRecorderTest {
 
     @RegisterExtension
     private final ConsortExtension cluster = ConsortExtension.withMembers(3);
 
+    /** Runs first, because a JVM that has made a recording keeps Flight Recorder loaded. */
     @Test
+    @Order(1)
+    void callback_thread_does_not_load_flight_recorder_without_a_recording() throws Exception {
+        Group c = cluster.group("c");
+        Registration recorder = EventRecorder.record(c);
+        // The future completes after the listener has received the view.
+        c.submit(ByteBuffer.allocate(1)).get();
+        recorder.close();
+
+        assertEquals(
+                List.of(),
+                FlightRecorder.getFlightRecorder().getEventTypes().stream()
+                        .map(EventType::getName)
+                        .filter(name -> name.startsWith("consort."))
+                        .toList());
+    }
+
+    @Test
+    @Tag("full")
     void recording_contains_views_stack_changes_suspicions_and_blocked_periods(@TempDir Path folder) throws Exception {
         Group c = cluster.group("c");
         Path file = folder.resolve("consort.jfr");
