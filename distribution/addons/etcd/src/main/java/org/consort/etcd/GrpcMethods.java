@@ -179,7 +179,7 @@ final class GrpcMethods extends HandlerRegistry {
         @Override
         protected Response.Encoder encoder(ByteBuf chunk) {
             CodedOutputStream out = CodedOutputStream.newInstance(new ByteBufOutputStream(chunk));
-            return (part, parent, isFirst) -> {
+            return (part, parent) -> {
                 int needed = PREFIX_BYTES + part.head().getSerializedSize();
                 if (needed > CHUNK_BYTES) {
                     // Allocate the exact size. Otherwise the buffer would keep doubling until the part fits.

@@ -23,7 +23,6 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,16 +54,15 @@ final class JsonCall extends Call {
     /** The parser ignores unknown fields, as etcd does, because Patroni sends some. */
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
 
-    private static final JsonFormat.Printer PRINTER =
-            JsonFormat.printer().preservingProtoFieldNames().omittingInsignificantWhitespace();
-
     private final Channel channel;
     private final Deque<Runnable> input = new ArrayDeque<>();
     private String contentType = "application/json";
     private boolean streams;
     private boolean hasResponded;
     private boolean isChunked;
-    private boolean isWithinResponse;
+
+    /** The encoder of the response that is being sent in chunks, if any. */
+    private Optional<JsonEncoder> unfinished = Optional.empty();
 
     JsonCall(Channel channel, Credentials credentials, boolean requiresLeader) {
         super(channel, channel.remoteAddress(), credentials, requiresLeader);
@@ -132,52 +130,23 @@ final class JsonCall extends Call {
 
     @Override
     protected void write(Message response) {
-        try {
-            String json = PRINTER.print(response);
-            if (streams) {
-                chunk("{\"result\":" + json + "}\n");
-            } else {
-                whole(HttpResponseStatus.OK, json);
-            }
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("every response can be printed", e);
+        String json = JsonEncoder.print(response);
+        if (streams) {
+            chunk(JsonEncoder.line("result", json));
+        } else {
+            whole(HttpResponseStatus.OK, json);
         }
     }
 
     @Override
     protected void beginChunks(Response<?> response, Runnable then) {
-        isWithinResponse = true;
+        unfinished = Optional.of(new JsonEncoder(streams, () -> unfinished = Optional.empty()));
         then.run();
     }
 
     @Override
     protected Response.Encoder encoder(ByteBuf chunk) {
-        return new Response.Encoder() {
-            @Override
-            public void begin(Response<?> part, Optional<Response<?>> parent, boolean isFirst) throws IOException {
-                append(parent.isEmpty() && streams ? "{\"result\":" : isFirst ? "" : ",");
-                String head = PRINTER.print(part.head());
-                if (part.hasItems()) {
-                    append(head.equals("{}") ? "{" : head.substring(0, head.length() - 1) + ",");
-                    append('"' + part.field().getName() + (part.field().isRepeated() ? "\":[" : "\":"));
-                } else {
-                    append(head);
-                }
-            }
-
-            @Override
-            public void end(Response<?> part, boolean isWhole) {
-                if (part.hasItems()) {
-                    append(part.field().isRepeated() ? "]}" : "}");
-                }
-                append(isWhole && streams ? "}\n" : "");
-                isWithinResponse = !isWhole;
-            }
-
-            private void append(String json) {
-                chunk.writeBytes(json.getBytes(StandardCharsets.UTF_8));
-            }
-        };
+        return unfinished.orElseThrow().into(chunk);
     }
 
     /** Ends the call with a JSON body that is not a protobuf message. */
@@ -196,11 +165,11 @@ final class JsonCall extends Call {
     protected void finish(Status status) {
         if (!hasResponded) {
             whole(httpStatus(status), error(status).toString());
-        } else if (isWithinResponse) {
+        } else if (unfinished.isPresent()) {
             disconnect();
         } else if (isChunked) {
             if (streams && !status.isOk()) {
-                chunk("{\"error\":" + error(status) + "}\n");
+                chunk(JsonEncoder.line("error", error(status).toString()));
             }
             channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
         }

@@ -7,8 +7,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
-import java.util.ListIterator;
 import java.util.Optional;
 
 /**
@@ -30,12 +30,11 @@ final class Response<M extends Message> {
          * Writes the beginning of a part, up to its items. A part is the whole response or one of its nested items.
          *
          * @param parent the part that contains this part; empty for the whole response
-         * @param isFirst whether the part is the first item of its parent
          */
-        void begin(Response<?> part, Optional<Response<?>> parent, boolean isFirst) throws IOException;
+        void begin(Response<?> part, Optional<Response<?>> parent) throws IOException;
 
         /** Writes the end of a part (the whole response or a nested item), after the part's items. */
-        default void end(Response<?> part, boolean isWhole) {}
+        default void end(Response<?> part, boolean isWhole) throws IOException {}
     }
 
     /**
@@ -111,7 +110,7 @@ final class Response<M extends Message> {
     /** A position in a response that is being sent. */
     static final class Cursor {
 
-        private record Level(Response<?> part, ListIterator<? extends Response<?>> items) {}
+        private record Level(Response<?> part, Iterator<? extends Response<?>> items) {}
 
         private final Response<?> whole;
         private final Deque<Level> levels = new ArrayDeque<>();
@@ -134,19 +133,18 @@ final class Response<M extends Message> {
          */
         void advance(Encoder encoder) {
             Level level = levels.peek();
-            if (level != null && !level.items().hasNext()) {
-                encoder.end(levels.pop().part(), levels.isEmpty());
-                return;
-            }
-            hasBegun = true;
-            boolean isFirst = level == null || !level.items().hasPrevious();
-            Response<?> part = level == null ? whole : level.items().next();
             try {
-                encoder.begin(part, level == null ? Optional.empty() : Optional.of(level.part()), isFirst);
+                if (level != null && !level.items().hasNext()) {
+                    encoder.end(levels.pop().part(), levels.isEmpty());
+                    return;
+                }
+                hasBegun = true;
+                Response<?> part = level == null ? whole : level.items().next();
+                encoder.begin(part, level == null ? Optional.empty() : Optional.of(level.part()));
+                levels.push(new Level(part, part.items.iterator()));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            levels.push(new Level(part, part.items.listIterator()));
         }
     }
 }
