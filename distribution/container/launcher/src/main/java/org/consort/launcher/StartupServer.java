@@ -29,8 +29,17 @@ final class StartupServer implements Closeable {
     private static final int PIECE_BYTES = 4096;
     private static final long POLL_MILLIS = 1000;
 
-    private static final String WHY =
-            "the node is starting: its HTTP server opens when its groups have formed; 'consort status' shows the progress";
+    // These documents are constants, because the container's class path has no JSON library.
+    private static final String LIVE = """
+            {"status":"live","reasons":[]}""";
+    private static final String NOT_READY = """
+            {"status":"not ready","reasons":[\
+            "the node is starting: its HTTP server opens when its groups have formed; \
+            'consort status' shows the progress"]}""";
+    private static final String PROBLEM = """
+            {"type":"urn:consort:problem:starting","title":"Starting","status":503,"detail":\
+            "the node is starting: its HTTP server opens when its groups have formed; \
+            'consort status' shows the progress"}""";
 
     /**
      * What a browser shows instead of the console. It reloads itself only when the HTTP server answers, because a
@@ -157,20 +166,13 @@ final class StartupServer implements Closeable {
 
     private static String answer(String request) {
         if (request.contains(" /health/live ")) {
-            return response("200 OK", "application/json", "{\"status\":\"live\",\"reasons\":[]}");
+            return response("200 OK", "application/json", LIVE);
         } else if (request.contains(" /health/")) {
-            return response(
-                    "503 Service Unavailable",
-                    "application/json",
-                    "{\"status\":\"not ready\",\"reasons\":[\"" + WHY + "\"]}");
+            return response("503 Service Unavailable", "application/json", NOT_READY);
         } else if (request.startsWith("GET / ") && request.contains("text/html")) {
             return response("503 Service Unavailable", "text/html", PAGE);
         }
-        return response(
-                "503 Service Unavailable",
-                "application/problem+json",
-                "{\"type\":\"urn:consort:problem:starting\",\"title\":\"Starting\",\"status\":503,\"detail\":\"" + WHY
-                        + "\"}");
+        return response("503 Service Unavailable", "application/problem+json", PROBLEM);
     }
 
     private static String response(String status, String type, String body) {

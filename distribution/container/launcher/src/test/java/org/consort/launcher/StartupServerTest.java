@@ -15,7 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.consort.commands.Json;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,6 +101,23 @@ class StartupServerTest {
                 assertTrue(answer.contains("the node is starting"), answer);
             }
         }
+    }
+
+    @Test
+    void answers_are_json_and_give_the_same_reason() throws IOException {
+        int port = FreePorts.next();
+        try (StartupServer unused = open(configure(port))) {
+            Map<String, Object> problem = json(port, "/v1/groups");
+            assertEquals("urn:consort:problem:starting", problem.get("type"));
+            assertEquals(
+                    Map.of("status", "not ready", "reasons", List.of(problem.get("detail"))),
+                    json(port, "/health/ready"));
+            assertEquals(Map.of("status", "live", "reasons", List.of()), json(port, "/health/live"));
+        }
+    }
+
+    private static Map<String, Object> json(int port, String path) throws IOException {
+        return Json.parse(ask(port, "GET " + path + " HTTP/1.1").split("\r\n\r\n", 2)[1]);
     }
 
     @Test
