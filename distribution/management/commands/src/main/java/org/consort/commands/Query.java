@@ -1,18 +1,20 @@
 package org.consort.commands;
 
-import java.io.ByteArrayOutputStream;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.consort.internal.NameSuggestions;
 import org.jspecify.annotations.Nullable;
 
 /** The query parameters of a request. Values are kept as bytes, because row keys are arbitrary bytes. */
 public final class Query {
 
-    private static final int HEX = 16;
+    /** {@link URLDecoder} would accept a sign, as in {@code %+1}. */
+    private static final Pattern STRAY_PERCENT = Pattern.compile("%(?!\\p{XDigit}{2})");
 
     private final Map<String, byte[]> values = new LinkedHashMap<>();
 
@@ -65,21 +67,11 @@ public final class Query {
 
     /** Decodes percent-encoded bytes. */
     static byte[] decode(String text) {
-        byte[] given = text.getBytes(StandardCharsets.UTF_8);
-        ByteArrayOutputStream out = new ByteArrayOutputStream(given.length);
-        for (int i = 0; i < given.length; i++) {
-            if (given[i] != '%') {
-                out.write(given[i] == '+' ? ' ' : given[i]);
-                continue;
-            }
-            int high = i + 2 < given.length ? Character.digit(given[i + 1], HEX) : -1;
-            int low = i + 2 < given.length ? Character.digit(given[i + 2], HEX) : -1;
-            if (high < 0 || low < 0) {
-                throw Problem.bad("wrong-address", "'%' must be followed by two hexadecimal digits, as in %20");
-            }
-            out.write(HEX * high + low);
-            i += 2;
+        if (STRAY_PERCENT.matcher(text).find()) {
+            throw Problem.bad("wrong-address", "'%' must be followed by two hexadecimal digits, as in %20");
         }
-        return out.toByteArray();
+        // In ISO 8859-1, each character stands for one byte, so bytes that are not UTF-8 stay as they are.
+        String bytes = new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return URLDecoder.decode(bytes, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1);
     }
 }

@@ -55,6 +55,7 @@ class RequestTest {
         assertContains("is given more than once", () -> new Query("a=1&a=2", List.of("a")));
         assertContains("must be an integer", () -> new Query("a=x", List.of("a")).number("a"));
         assertContains("hexadecimal", () -> new Query("a=%2", List.of("a")));
+        assertContains("hexadecimal", () -> new Query("a=%+2", List.of("a")));
     }
 
     @Test
