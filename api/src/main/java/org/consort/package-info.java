@@ -5,7 +5,7 @@
  * <p>Start with {@link org.consort.Group}. All types in this package may be used from any thread.
  */
 @Export
-@Version("0.2.0")
+@Version("0.3.0")
 @NullMarked
 package org.consort;
 

@@ -6,7 +6,7 @@
  * group's callback thread, except for the body of a transaction, which runs on a worker thread.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.database;
 

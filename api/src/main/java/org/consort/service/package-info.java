@@ -7,7 +7,7 @@
  * objects are called on worker threads, one call at a time.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.service;
 

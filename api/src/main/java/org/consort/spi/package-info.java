@@ -6,7 +6,7 @@
  * <p>Start with {@link org.consort.spi.Slab}.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.spi;
 

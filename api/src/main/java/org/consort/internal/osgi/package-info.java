@@ -7,7 +7,7 @@
  * <p>The export is qualified: only a bundle that imports it with the attribute {@code consort=internal} is wired to it.
  */
 @Export(attribute = {"consort=internal", "mandatory:=consort"})
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.internal.osgi;
 

@@ -7,7 +7,7 @@
  * {@link org.consort.spi.protocol.DurableProtocol}.
  */
 @Export
-@Version("0.2.0")
+@Version("0.2.1")
 @NullMarked
 package org.consort.spi.protocol;
 

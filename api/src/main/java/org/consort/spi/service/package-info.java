@@ -7,7 +7,7 @@
  * <p>This package is {@linkplain org.consort.Provisional provisional}.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 @Provisional
 package org.consort.spi.service;

@@ -6,7 +6,7 @@
  * {@code org.consort.testkit.transport.TransportContract}.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.spi.transport;
 
