@@ -70,7 +70,7 @@ class MigrationTest extends FrozenLogFixture {
         }
         try (OutputStream out =
                 Files.newOutputStream(Files.createDirectories(log).resolve("backup"))) {
-            Migration.convert(copies, dropped, out);
+            new Migration(copies).convert(dropped, out);
         }
     }
 

@@ -228,21 +228,39 @@ public final class BackupCommands {
         if (paths.isEmpty() || !line.has("--to")) {
             throw new IllegalArgumentException("expected a backup or the nodes' logs, and --to FILE");
         }
-        List<SavedState> copies = new ArrayList<>();
-        for (String given : paths) {
-            Path path = path(given);
-            try (FileChannel unused = lockLog(path)) {
-                copies.add(
-                        Files.isDirectory(path)
-                                ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
-                                : OldBackup.read(
-                                        new ReadOnlyDisk(folderOf(path), readBytes::addAndGet), path.toString()));
+        // The snapshots are read again during the conversion, so the logs stay locked until it has ended.
+        List<FileChannel> locks = new ArrayList<>();
+        try {
+            Map<Path, SavedState> copies = new LinkedHashMap<>();
+            List<String> names = new ArrayList<>();
+            for (String given : paths) {
+                Path path = path(given);
+                // A JVM can't lock a file twice.
+                if (!copies.containsKey(path.toRealPath())) {
+                    Optional.ofNullable(lockLog(path)).ifPresent(locks::add);
+                    copies.put(path.toRealPath(), readFormat1(path));
+                    names.add(given);
+                }
+            }
+            Migration migration = new Migration(List.copyOf(copies.values()));
+            out.println("converting " + names.get(migration.latestIndex()));
+            convert(migration, line);
+        } finally {
+            for (FileChannel lock : locks) {
+                lock.close();
             }
         }
-        out.println("converting " + paths.get(copies.indexOf(Migration.latestOf(copies))));
+    }
+
+    private SavedState readFormat1(Path path) throws IOException {
+        return Files.isDirectory(path)
+                ? OfflineLog.read(new ReadOnlyDisk(path, readBytes::addAndGet))
+                : OldBackup.read(new ReadOnlyDisk(folderOf(path), readBytes::addAndGet), path.toString());
+    }
+
+    private void convert(Migration migration, CommandLine line) throws IOException {
         Path file = path(line.value("--to").orElseThrow());
-        SavedState saved =
-                create(file, to -> Migration.convert(copies, new TreeSet<>(line.values("--drop-service")), to));
+        SavedState saved = create(file, to -> migration.convert(new TreeSet<>(line.values("--drop-service")), to));
         out.println("saved " + describe(saved) + " in " + file);
         printLabel(saved, out);
         out.println(

@@ -321,6 +321,16 @@ class BackupCommandsTest {
         assertContains("saved group 'g'", said);
     }
 
+    @Test
+    void migration_locks_a_log_once_even_if_it_is_named_twice_and_releases_it_after_a_refusal() {
+        stop_all();
+
+        String said = run(1, "migrate", log("old"), log("old").resolve("."), "--to", folder.resolve("converted"));
+
+        assertContains("needs no migration", said);
+        bootstrap("old");
+    }
+
     private void restore(Path from, String node) {
         run(0, "restore", from, "--to", log(node));
         bootstrap(node);
@@ -397,7 +407,7 @@ class BackupCommandsTest {
                 .run(
                         verb,
                         new CommandLine(
-                                "[--to PATH] [--until INDEX]",
+                                "[--to PATH] [--until INDEX] [--drop-service NAME]",
                                 Stream.of(words).map(String::valueOf).toList()));
         String said = out.toString(StandardCharsets.UTF_8);
         assertEquals(code, actual, said);

@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +28,7 @@ import org.consort.spi.protocol.UndeliveredTail;
 /**
  * Converts a saved state of format 1. Only the model {@code services} needs work: its entries are applied here, by the
  * old rules, and the result takes the place of its snapshot. All other models read their old snapshots and entries.
+ * {@link DatabaseCheck} refuses the few entries whose results have changed.
  */
 public final class Migration {
 
@@ -35,24 +37,40 @@ public final class Migration {
     /** The target of the entries that have been applied already. No model has it, so members skip them. */
     private static final int APPLIED = Entries.hash("services of format 1");
 
-    private Migration() {}
+    private final List<SavedState> others;
+    private final SavedState latest;
+    private final int latestIndex;
 
     /**
-     * Converts the most recent of the given states. In format 1, only the replicas of a service had its state, so the
+     * Chooses the most recent of the given states. In format 1, only the replicas of a service had its state, so the
      * other states may have to supply some.
      *
      * @param copies the states of one group at one or more nodes
+     * @throws IOException if the states are not copies of one log
+     */
+    public Migration(List<SavedState> copies) throws IOException {
+        latestIndex = copies.indexOf(latestOf(copies));
+        others = new ArrayList<>(copies);
+        latest = others.remove(latestIndex);
+    }
+
+    /** Returns the position, among the given states, of the one that {@link #convert} converts. */
+    public int latestIndex() {
+        return latestIndex;
+    }
+
+    /**
+     * Converts the most recent state. It reads the files of all states again.
+     *
      * @param dropped the services to leave out
      * @param to receives a backup
-     * @throws IOException if the state of a service is in none of the copies, or a copy is invalid
+     * @throws IOException if the state of a service is in none of the copies, if an entry of the database may now have
+     *     another result, or if a copy is invalid
      */
-    public static void convert(List<SavedState> copies, Set<String> dropped, OutputStream to) throws IOException {
-        SavedState latest = latestOf(copies);
+    public void convert(Set<String> dropped, OutputStream to) throws IOException {
         OldServices services = servicesOf(latest);
-        for (SavedState other : copies) {
-            if (!other.equals(latest)) {
-                services.completeFrom(servicesOf(other));
-            }
+        for (SavedState other : others) {
+            services.completeFrom(servicesOf(other));
         }
         services.drop(dropped);
         List<String> missing = services.withoutState();
@@ -61,6 +79,7 @@ public final class Migration {
                     + " replicas had it: also name the log of a node that ran them until the end, or give them up"
                     + " with --drop-service NAME");
         }
+        DatabaseCheck.run(latest);
         BackupLabel label = latest.label().orElse(new BackupLabel(Instant.now(), true, ""));
         BackupFile.write(
                 latest.group(),
@@ -71,12 +90,7 @@ public final class Migration {
                 to);
     }
 
-    /**
-     * Returns the state that {@link #convert} converts.
-     *
-     * @throws IOException if the states are not copies of one log
-     */
-    public static SavedState latestOf(List<SavedState> copies) throws IOException {
+    private static SavedState latestOf(List<SavedState> copies) throws IOException {
         if (copies.stream().map(Migration::timelineOf).distinct().count() > 1) {
             throw new IOException("the files belong to different groups, or some are from before a restore or a forced"
                     + " change: name only those of the nodes that ran last");
@@ -99,7 +113,8 @@ public final class Migration {
     }
 
     private static OldServices servicesOf(SavedState saved) throws IOException {
-        if (VersionLevels.of(saved.head()).level(SERVICES) > 0) {
+        VersionLevels levels = VersionLevels.of(saved.head());
+        if (levels.level(SERVICES) > 0 || levels.level("database") > 0) {
             throw new IOException(OldServices.NOT_OLD);
         }
         OldServices services = new OldServices();

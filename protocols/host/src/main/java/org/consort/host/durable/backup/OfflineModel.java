@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import org.consort.Group;
 import org.consort.MemberId;
 import org.consort.host.base.metrics.GroupCounters;
@@ -40,6 +41,15 @@ public final class OfflineModel {
      * Only local reads work, and nothing expires.
      */
     public static <T> T load(SavedState saved, Class<T> type) throws IOException {
+        return load(saved, type, (api, machine) -> machine);
+    }
+
+    /**
+     * Like {@link #load(SavedState, Class)}, but passes the snapshot, the entries and the views to the state machine
+     * that {@code wrapper} returns for the model's API and its own state machine.
+     */
+    public static <T> T load(SavedState saved, Class<T> type, BiFunction<T, StateMachine, StateMachine> wrapper)
+            throws IOException {
         ModelFactory factory = ServiceLoader.load(ModelFactory.class).stream()
                 .map(ServiceLoader.Provider::get)
                 .filter(each -> each.type() == type)
@@ -53,8 +63,9 @@ public final class OfflineModel {
         Model model = factory.create(new Settings(factory.name(), Map.of()), group);
         StateMachine machine =
                 model.machine(stub(StateMachineContext.class, Map.of("group", group, "memory", MemoryBudget.NOMINAL)));
-        replay(saved, factory.name(), ModelVersion.of(factory), machine);
-        return type.cast(model.api());
+        T api = type.cast(model.api());
+        replay(saved, factory.name(), ModelVersion.of(factory), wrapper.apply(api, machine));
+        return api;
     }
 
     /** Gives a state machine the snapshot of the model with this name, and applies the later entries and views. */
