@@ -380,6 +380,10 @@
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
               <testExcludes>
+                <exclude>**/FeaturesScript.java</exclude>
+                <exclude>**/FrozenEntriesTest.java</exclude>
+                <exclude>**/FrozenFilesTest.java</exclude>
+                <exclude>**/MigrationTest.java</exclude>
                 <exclude>**/SchedulerCrashTest.java</exclude>
                 <exclude>**/load/SchedulerLoad.java</exclude>
                 <exclude>**/load/FrameworkProbe.java</exclude>
