@@ -68,6 +68,11 @@ public final class ConfigurationText {
         isTyped = lines.stream().allMatch(line -> TYPED.matcher(line.value()).matches());
     }
 
+    /** Returns the settings as they are written, with their variables and quotes. */
+    public Map<String, String> written() {
+        return Map.copyOf(written);
+    }
+
     /** Returns the settings that File Install would read, even if the text has a mistake. Lists are comma-separated. */
     public Map<String, String> values() {
         Map<String, String> values = new TreeMap<>(written);

@@ -2,7 +2,6 @@ package org.consort.config;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.StringReader;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.consort.internal.osgi.ConfigurationText;
 
 /**
  * What Config Admin does not say about the file of a configuration.
@@ -39,11 +39,7 @@ record FileFacts(String stamp, Set<String> variables) {
             } else if (bytes.length > 0 && bytes[0] == '<') {
                 lines.loadFromXML(new ByteArrayInputStream(bytes));
             } else {
-                // Unlike Properties, File Install skips comments and blank lines within a continued line.
-                lines.load(new StringReader(new String(bytes, encoding)
-                        .lines()
-                        .filter(line -> !line.trim().matches("(?s)([#!].*)?"))
-                        .collect(Collectors.joining("\n"))));
+                lines.putAll(new ConfigurationText(new String(bytes, encoding), variable -> null).written());
             }
         } catch (IOException | RuntimeException reportedByCaller) {
             return Optional.empty();
