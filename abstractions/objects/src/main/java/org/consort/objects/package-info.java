@@ -41,7 +41,7 @@
  * second for the first answer, even if the timeout is shorter.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.objects;
 

@@ -7,7 +7,7 @@
  * different {@link org.consort.commands.Endpoint}s.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 @Provisional
 package org.consort.commands;

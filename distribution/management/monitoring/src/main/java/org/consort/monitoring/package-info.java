@@ -4,7 +4,7 @@
  * provides the lists that the console shows. Both use only the public API, on the caller's thread.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 package org.consort.monitoring;
 

@@ -6,7 +6,7 @@
  * builders.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 @Provisional
 package org.consort.feature;

@@ -5,7 +5,7 @@
  * <p>Start with {@link org.consort.scheduler.Scheduler}. All types in this package may be used from any thread.
  */
 @Export
-@Version("0.1.0")
+@Version("0.2.0")
 @NullMarked
 @Provisional
 package org.consort.scheduler;
