@@ -1,7 +1,5 @@
 package org.consort.vertx;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -12,8 +10,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.consort.GroupSettings;
-import org.consort.MemberId;
 import org.consort.NodeSettings;
+import org.consort.internal.EmbeddedProperties;
 import org.consort.internal.PlainTextLogger;
 import org.slf4j.Logger;
 
@@ -77,22 +75,13 @@ final class ClusterSettings {
                 nodeName(), properties, transports, true, text(DATA).map(Path::of));
     }
 
-    /** By default, the name is derived from the node's TCP address, which is unique. */
     private String nodeName() {
-        if (text(NAME).isPresent()) {
-            return text(NAME).get();
-        }
-        Map<String, String> tcp = under("consort.transports.tcp.");
-        String port = tcp.getOrDefault("port", "7800");
-        String name = tcp.getOrDefault("advertised", tcp.getOrDefault("bind", "127.0.0.1")) + "-" + port;
-        if (text(DATA).isPresent()) {
-            throw invalid(NAME, "it is required with consort.data, because a node finds its files by its name");
-        } else if (port.equals("0")
-                || name.length() > MemberId.NAME_LIMIT
-                || !transport().equals("tcp")) {
-            throw invalid(NAME, "it is required, because this node's TCP address can't serve as its name");
-        }
-        return name.replaceAll("[^\\w.-]", "-");
+        return text(NAME).orElseGet(() -> rules().defaultNodeName(text(DATA).isPresent()));
+    }
+
+    private EmbeddedProperties rules() {
+        return new EmbeddedProperties(
+                transport(), under("consort.transports." + transport() + "."), ClusterSettings::invalid);
     }
 
     GroupSettings group() {
@@ -124,42 +113,12 @@ final class ClusterSettings {
                     "without seeds (CONSORT_GROUP_SEEDS), each node would form a cluster of its own."
                             + " List the nodes as HOST:PORT,HOST:PORT, or set consort.local=true to run one node");
         }
-        for (String seed : seeds) {
-            if (!seed.matches("(.+@)?file:.+")) {
-                checkSeed(seed);
-            }
-        }
+        rules().checkSeeds(seeds);
         return seeds;
-    }
-
-    /** A node that the others can't reach would wait for its group forever. */
-    private void checkSeed(String seed) {
-        if (!seed.matches(".+:\\d+")) {
-            throw invalid(SEEDS, "'" + seed + "' is not HOST:PORT, dns:HOST:PORT or file:/PATH");
-        }
-        String prefix = "consort.transports." + transport();
-        String bind = bindAddress().orElse("127.0.0.1");
-        boolean mayHaveProxy =
-                bindAddress().isPresent() && text(prefix + ".advertised").isPresent();
-        if (!mayHaveProxy && isLoopback(bind) && !isLoopback(hostOf(seed.replaceFirst("^([^@]+@)?(dns:)?", "")))) {
-            throw invalid(
-                    prefix + ".bind",
-                    "this node listens on " + bind + ", where the node at the seed '" + seed
-                            + "' can't reach it. Set this machine's address, on Kubernetes the pod's IP");
-        }
     }
 
     static String hostOf(String hostAndPort) {
         return hostAndPort.replaceAll("^\\[|]?:\\d+$", "");
-    }
-
-    private static boolean isLoopback(String host) {
-        try {
-            return InetAddress.getByName(host).isLoopbackAddress();
-        } catch (UnknownHostException e) {
-            // The name belongs to a service or a machine that does not exist yet.
-            return false;
-        }
     }
 
     private boolean isLocal() {

@@ -4,12 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.consort.GroupSettings;
 import org.consort.NodeSettings;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -60,6 +64,16 @@ class ClusterSettingsTest {
                 .getMessage());
 
         assertTrue(message.startsWith("property " + culprit + ": "), message);
+    }
+
+    @Test
+    void node_on_loopback_rejects_a_seeds_file_that_lists_another_machine(@TempDir Path folder) throws IOException {
+        Path seeds = Files.writeString(folder.resolve("seeds"), "192.0.2.1:7800\n");
+        ClusterSettings settings = new ClusterSettings(Map.of("CONSORT_GROUP_SEEDS", "file:" + seeds), Map.of());
+
+        Throwable failure = assertThrows(IllegalArgumentException.class, settings::group);
+
+        assertTrue(String.valueOf(failure.getMessage()).contains("consort.transports.tcp.bind"), failure::toString);
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.consort.GroupSettings;
 import org.consort.MemberId;
 import org.consort.Node;
 import org.consort.NodeSettings;
+import org.consort.internal.EmbeddedProperties;
 import org.consort.internal.PlainTextLogger;
 import org.consort.internal.TokenFile;
 import org.jspecify.annotations.Nullable;
@@ -114,25 +115,16 @@ final class ConsortProperties {
         return values.data().isEmpty() ? settings : settings.data(Path.of(values.data()));
     }
 
-    /** Returns the node's name. By default, the name is derived from the node's TCP address, which is unique. */
     private String nodeName() {
-        if (!values.node().name().isEmpty()) {
-            return values.node().name();
-        }
-        Map<String, String> tcp = values.transports().getOrDefault("tcp", Map.of());
-        String port = tcp.getOrDefault("port", "7800");
-        String name = tcp.getOrDefault("advertised", tcp.getOrDefault("bind", "127.0.0.1")) + "-" + port;
-        if (!values.data().isEmpty()) {
-            throw new ConsortPropertyException(
-                    "consort.node.name",
-                    "it is required with consort.data, because a node finds its files by its name");
-        } else if (port.equals("0")
-                || name.length() > MemberId.NAME_LIMIT
-                || !group.getOrDefault("transport", "tcp").equals("tcp")) {
-            throw new ConsortPropertyException(
-                    "consort.node.name", "it is required, because this node's TCP address can't serve as its name");
-        }
-        return name.replaceAll("[^\\w.-]", "-");
+        return values.node().name().isEmpty()
+                ? rules().defaultNodeName(!values.data().isEmpty())
+                : values.node().name();
+    }
+
+    private EmbeddedProperties rules() {
+        String transport = group.getOrDefault("transport", "tcp");
+        return new EmbeddedProperties(
+                transport, values.transports().getOrDefault(transport, Map.of()), ConsortPropertyException::new);
     }
 
     private GroupSettings groupSettings() {
@@ -147,9 +139,7 @@ final class ConsortProperties {
         String protocol = group.getOrDefault("protocol", defaults.protocol());
         Map<String, String> settings = new TreeMap<>(group);
         settings.keySet().removeAll(Set.of("name", "protocol", "transport", "seeds"));
-        String transport = group.getOrDefault("transport", defaults.transport());
-        LoopbackCheck.check(transport, values.transports().getOrDefault(transport, Map.of()), seeds());
-        return new GroupSettings(defaults.name(), protocol, transport, seeds(), settings);
+        return new GroupSettings(defaults.name(), protocol, rules().transport(), seeds(), settings);
     }
 
     /**
@@ -191,12 +181,7 @@ final class ConsortProperties {
                     "consort.group.seeds",
                     "without seeds (CONSORT_GROUP_SEEDS), each instance would lead a group of its own");
         }
-        for (String seed : seeds) {
-            if (!seed.matches(".+:\\d+|(.+@)?file:.+")) {
-                throw new ConsortPropertyException(
-                        "consort.group.seeds", "'" + seed + "' is not HOST:PORT, dns:HOST:PORT or file:/PATH");
-            }
-        }
+        rules().checkSeeds(seeds);
         return seeds;
     }
 
