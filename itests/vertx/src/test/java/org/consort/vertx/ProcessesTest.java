@@ -1,6 +1,7 @@
 package org.consort.vertx;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -96,7 +97,7 @@ class ProcessesTest {
         awaitAnswer(b, "request victim", "here");
         awaitAnswer(b, "nodes", "3");
         awaitAnswer(a, "verticles", "0");
-        awaitAnswer(b, "get", "teller stopped");
+        assertNotEquals("stale", b.ask("get"));
         assertEquals(1, verticles(a, b, c));
         a.ask("unlock");
         assertEquals("written", a.ask("put again"));

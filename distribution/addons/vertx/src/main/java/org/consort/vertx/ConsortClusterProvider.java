@@ -12,6 +12,7 @@ import io.vertx.core.spi.cluster.NodeInfo;
 import io.vertx.core.spi.cluster.NodeListener;
 import io.vertx.core.spi.cluster.RegistrationInfo;
 import io.vertx.core.spi.cluster.RegistrationListener;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.consort.Group;
+import org.consort.Health;
 import org.consort.Provisional;
 import org.consort.objects.DistributedCounter;
 import org.consort.objects.DistributedMap;
@@ -74,12 +76,23 @@ public final class ConsortClusterProvider implements ClusterManager {
     }
 
     /**
-     * Returns the group, for its status and for Consort's own objects.
+     * Returns the group, for Consort's own objects.
      *
      * @throws IllegalStateException if Vert.x has not joined the cluster yet
      */
     public Group group() {
         return joined().group();
+    }
+
+    /**
+     * Returns the problems of the group, and of this node's HA verticles. Does not block.
+     *
+     * @throws IllegalStateException if Vert.x has not joined the cluster yet
+     */
+    public Health health() {
+        List<Health.Problem> problems = new ArrayList<>(joined().failover().problems());
+        problems.addAll(Health.of(List.of(group())).problems());
+        return new Health(problems);
     }
 
     // Life cycle
@@ -125,8 +138,8 @@ public final class ConsortClusterProvider implements ClusterManager {
     }
 
     private static void leave(Joined parts) {
-        parts.failover().close();
         CompletableFuture<Void> removed = CompletableFuture.allOf(
+                parts.failover().close(),
                 parts.locks().close(),
                 parts.registrations().close(),
                 parts.nodes().close());

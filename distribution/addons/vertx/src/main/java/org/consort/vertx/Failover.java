@@ -1,65 +1,82 @@
 package org.consort.vertx;
 
 import io.vertx.core.Vertx;
-import io.vertx.core.json.JsonObject;
+import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.spi.cluster.NodeListener;
 import java.util.AbstractMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.consort.Group;
-import org.consort.Registration;
-import org.consort.internal.PlainTextLogger;
+import org.consort.Health;
 import org.consort.objects.DistributedLock;
-import org.consort.objects.DistributedMap;
-import org.consort.objects.MapChange;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
- * Keeps Vert.x's high availability from leaving two copies of a verticle. Vert.x lists each node's verticles in a map,
- * under the node's ID. When a node leaves, another one deploys those verticles, and then removes the entry. Vert.x does
- * not expect that the node comes back, or that nodes join and leave during a failover. Methods block, and Vert.x calls
- * them on no event loop.
+ * Keeps Vert.x's high availability from losing a verticle, and from leaving two copies. Vert.x lists each node's
+ * verticles in a map, under the node's ID. When a node leaves, another one deploys those verticles, and then removes
+ * the entry. Vert.x does not expect that the node keeps running or comes back, that nodes join and leave during a
+ * failover, or that the map outlives the cluster.
+ *
+ * <p>A failover, a node's return and a node's start each take a <em>turn</em> of one lock. So either another node has
+ * taken over the verticles of a returning node, or it sees that this node is back. The methods of the map and of the
+ * listener block, and Vert.x calls them on no event loop.
  */
 final class Failover {
 
     static final String MAP = "__vertx.haInfo";
 
-    private static final Logger LOG = PlainTextLogger.of(Failover.class);
-
     private final Nodes nodes;
-    private final Vertx vertx;
-    private final DistributedMap<String, String> entries;
+    private final HaTable table;
     private final DistributedLock turn;
+    private final Undeployments undeployments;
+    private final HaVerticles verticles;
+    private final HaLease lease;
+    private final AtomicBoolean hasStarted = new AtomicBoolean();
+    private volatile boolean isOpen;
 
-    /** The entry that Vert.x has last written for this node. */
-    private final AtomicReference<@Nullable String> own = new AtomicReference<>();
-
-    private final Set<String> undeploying = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable Registration watch;
+    /** The entries that the current turn may take over. */
+    private volatile Map<String, String> failed = Map.of();
 
     Failover(Group group, Nodes nodes, Vertx vertx) {
         this.nodes = nodes;
-        this.vertx = vertx;
-        this.entries = DistributedMap.of(group, "vertx_ha", String.class, String.class);
+        this.table = new HaTable(group, nodes);
         this.turn = DistributedLock.of(group, "vertx_failover");
+        this.undeployments =
+                new Undeployments((VertxInternal) vertx, group.status().suspicionTimeout());
+        this.verticles = new HaVerticles((VertxInternal) vertx, undeployments);
+        this.lease = new HaLease(group, nodes.self(), verticles, this::reclaim);
     }
 
     /** Returns the map. Vert.x asks for it if high availability is enabled. */
     Map<String, String> open() {
-        if (watch == null) {
-            watch = entries.watch(new Removals());
-        }
+        isOpen = true;
         return new Entries();
     }
 
-    void close() {
-        Optional.ofNullable(watch).ifPresent(Registration::close);
+    CompletableFuture<Void> close() {
+        return lease.close();
+    }
+
+    /** Does not block. */
+    List<Health.Problem> problems() {
+        return Stream.concat(
+                        verticles.stopped().stream()
+                                .map(what -> problem("VERTICLE_STOPPED", "an HA verticle is not running", what)),
+                        undeployments.overdue().stream()
+                                .map(name -> problem(
+                                        "VERTICLE_STOP_OVERDUE",
+                                        "an HA verticle has not finished stopping",
+                                        name + " has not finished stopping, so its own threads may still be running")))
+                .toList();
+    }
+
+    private static Health.Problem problem(String code, String summary, String what) {
+        return new Health.Problem(code, "vertx", Health.Severity.DEGRADED, summary, "verticle " + what, false);
     }
 
     /**
@@ -67,7 +84,7 @@ final class Failover {
      * verticles that one is still deploying.
      */
     NodeListener inTurns(NodeListener listener) {
-        if (watch == null) {
+        if (!isOpen) {
             return listener;
         }
         return new NodeListener() {
@@ -80,90 +97,82 @@ final class Failover {
             public void nodeLeft(String id) {
                 turn.lock();
                 try {
+                    failed = table.failed();
                     listener.nodeLeft(id);
                 } finally {
+                    failed = Map.of();
                     turn.unlock();
                 }
             }
         };
     }
 
-    /** Undeploys the verticles of an entry that another node has removed. Each undeployment writes the entry again. */
-    private void takenOver(String entry) {
-        List<String> deployments = new JsonObject(entry)
-                .getJsonArray("verticles").stream()
-                        .map(verticle -> ((JsonObject) verticle).getString("dep_id"))
-                        .filter(vertx.deploymentIDs()::contains)
-                        .toList();
-        deployments.stream().filter(undeploying::add).forEach(this::undeploy);
-        if (deployments.isEmpty()) {
-            // Without its entry, this node would not count for a quorum, and would take over no verticles.
-            Optional.ofNullable(own.get()).ifPresent(latest -> entries.putIfAbsent(nodes.self(), latest));
+    private void start() {
+        turn.lock();
+        try {
+            table.clearUnlessAnyNodeRuns();
+            table.writeOwn(verticles);
+        } finally {
+            turn.unlock();
         }
+        lease.start();
     }
 
-    private void undeploy(String deployment) {
-        LOG.warn("CONSORT-V104 this node undeploys {}, because another node has taken it over", deployment);
-        vertx.undeploy(deployment)
-                .onFailure(e -> LOG.error("CONSORT-V105 this node can't undeploy {}", deployment, e))
-                .onComplete(done -> undeploying.remove(deployment));
-    }
-
-    private final class Removals implements MapChange.Listener<String, String> {
-
-        @Override
-        public void changed(MapChange<String, String> change) {
-            if (change.kind() == MapChange.Kind.REMOVED && change.key().equals(nodes.self())) {
-                takenOver(change.previous().orElseThrow());
+    private boolean reclaim() throws InterruptedException {
+        turn.lockInterruptibly();
+        try {
+            // Until the cluster lists this node again, a later turn could still take over its verticles.
+            boolean isListed = nodes.containsNow(nodes.self());
+            if (isListed) {
+                table.writeOwn(verticles);
             }
-        }
-
-        @Override
-        public void missed() {
-            String entry = own.get();
-            if (entry != null && !entries.local().containsKey(nodes.self())) {
-                takenOver(entry);
-            }
+            return isListed;
+        } finally {
+            turn.unlock();
         }
     }
 
+    /** Supports only what Vert.x does: it writes only its own entry, and iterates only to find failed nodes. */
     private final class Entries extends AbstractMap<String, String> {
 
         @Override
         public @Nullable String get(Object id) {
-            return entries.get(id);
+            // This hides the entry of a node that has left, but is back already.
+            return nodes.all().contains(id) ? table.get(id) : failed.get(id);
         }
 
         @Override
         public boolean containsKey(Object id) {
-            return entries.containsKey(id);
+            return get(id) != null;
         }
 
         @Override
-        public @Nullable String put(String id, String entry) {
-            String previous = entries.put(id, entry);
-            String written = id.equals(nodes.self()) ? own.getAndSet(entry) : null;
-            // After a gap, Vert.x may restore the entry before the watch has noticed its absence.
-            if (previous == null && written != null) {
-                takenOver(written);
+        public @Nullable String put(String self, String entry) {
+            verticles.update(HaEntry.of(entry), lease::isValid);
+            if (!hasStarted.getAndSet(true)) {
+                start();
+            } else if (lease.isValid()) {
+                // Otherwise the next lease writes it. Waiting here would hide the next verticle that has started.
+                table.writeOwn(verticles);
             }
-            return previous;
+            return null;
         }
 
         @Override
         public @Nullable String remove(Object id) {
             if (id.equals(nodes.self())) {
-                own.set(null);
+                table.removeOwn();
+            } else {
+                table.writeOwn(verticles);
+                Optional.ofNullable(failed.get(id))
+                        .ifPresent(taken -> table.removeTakenOver(id.toString(), HaEntry.of(taken)));
             }
-            return entries.remove(id);
+            return null;
         }
 
-        /** Omits nodes that have joined since the current event, because Vert.x would take them for failed ones. */
         @Override
         public Set<Entry<String, String>> entrySet() {
-            return entries.entrySet().stream()
-                    .filter(entry -> nodes.all().contains(entry.getKey()) || !nodes.containsNow(entry.getKey()))
-                    .collect(Collectors.toUnmodifiableSet());
+            return failed.entrySet();
         }
     }
 }
