@@ -60,8 +60,11 @@ class StyleTest {
                 Module::mainSources);
 
         assertFalse(others.isEmpty());
+        List<String> monitors = new ArrayList<>(Sources.monitors(others));
+        // This monitor belongs to Felix's Config Admin.
+        monitors.remove("distribution/addons/config/src/main/java/org/consort/config/OwnWrites.java");
         // A lock allocates memory to wait, and the timers must wait while the heap is full.
-        assertEquals(List.of("api/src/main/java/org/consort/internal/Timers.java"), Sources.monitors(others));
+        assertEquals(List.of("api/src/main/java/org/consort/internal/Timers.java"), monitors);
     }
 
     @Test
