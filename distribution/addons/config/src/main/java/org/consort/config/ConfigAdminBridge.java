@@ -13,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.consort.Health.Problem;
 import org.consort.config.Observation.Origin;
@@ -89,7 +91,8 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
                 new Hashtable<>(Map.of(CM_RANKING, 0, "config.plugin.id", Selection.PID))));
         for (Configuration each : list(null)) {
             try {
-                observe(each.getPid(), each.getFactoryPid(), Origin.FOUND, ownWrites.lastUpdate(each));
+                ownWrites.read(
+                        each, held -> observe(each.getPid(), each.getFactoryPid(), Origin.FOUND, Optional.of(held)));
             } catch (IllegalStateException deleted) {
                 // The listener has seen the deletion.
             }
@@ -114,15 +117,16 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
     private void read(ConfigurationEvent event) {
         String pid = event.getPid();
         try {
-            boolean isDeleted = event.getType() == ConfigurationEvent.CM_DELETED;
-            Optional<Map<String, Object>> properties =
-                    isDeleted ? Optional.empty() : find(pid).flatMap(ownWrites::lastUpdate);
-            if (isDeleted || properties.isPresent()) {
-                observe(pid, event.getFactoryPid(), origin(), properties);
-                onChange.run();
-            } else {
-                reconciler.editReplaced(pid);
+            Consumer<Optional<Map<String, Object>>> observer =
+                    held -> observe(pid, event.getFactoryPid(), origin(), held);
+            if (event.getType() == ConfigurationEvent.CM_DELETED) {
+                observer.accept(Optional.empty());
+            } else if (find(pid)
+                    .filter(found -> ownWrites.read(found, held -> observer.accept(Optional.of(held))))
+                    .isEmpty()) {
+                reconciler.editDeleted(pid);
             }
+            onChange.run();
         } catch (IOException | IllegalStateException e) {
             LOG.warn("{}", Reconciler.describe(pid, "an edit can't be read, and is not shared: " + e));
         }
@@ -188,15 +192,13 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
     }
 
     @Override
-    public void write(String pid, Optional<Map<String, Object>> properties) throws IOException {
+    public void write(String pid, Optional<Map<String, Object>> properties, BooleanSupplier isCurrent)
+            throws IOException {
         writing.set(pid);
         try {
-            if (properties.isPresent()) {
-                ownWrites.write(obtain(pid), properties.get());
-            } else {
-                for (Configuration existing : find(pid).stream().toList()) {
-                    existing.delete();
-                }
+            Optional<Configuration> target = properties.isPresent() ? Optional.of(obtain(pid)) : find(pid);
+            if (target.isPresent()) {
+                ownWrites.write(target.get(), properties, isCurrent);
             }
         } catch (ReadOnlyConfigurationException e) {
             throw new IOException("the configuration is read-only at this node: make its file writable", e);

@@ -21,6 +21,8 @@ import org.consort.spi.ByteWriter;
  *   <li>The first reading of a file after the container's start is no edit. It only seeds a group that has no version.
  *   <li>A later reading changes the keys that differ from the previous reading. Removing the file changes nothing.
  *   <li>A client's update changes the keys that differ from the version that the client has read.
+ *   <li>Config Admin gets each version together with this node's open edits, so that a client reads what it has
+ *       written.
  *   <li>Local keys are neither proposed nor overwritten.
  * </ul>
  */
@@ -47,7 +49,13 @@ final class LocalConfiguration {
     /** The values of the copy, with this node's accepted edits that the copy does not have yet. */
     private Optional<Values> known = Optional.empty();
 
+    /** True from the acceptance of an edit until the copy has it. */
+    private boolean isAhead;
+
     private Optional<Edit> edit = Optional.empty();
+
+    /** True if a client has made the last seed, which therefore is no old file. */
+    private boolean isSeedOfClient;
 
     /** The shared values of the file at its last reading. */
     private Optional<Values> file = Optional.empty();
@@ -71,11 +79,11 @@ final class LocalConfiguration {
 
     private String fileStamp = "";
 
-    /** The shared values that clients may have read recently, by their {@link #REVISION}, the oldest first. */
-    private final Map<String, Values> recent = new LinkedHashMap<>();
-
-    /** The {@link #REVISION} of a client's update that Config Admin still holds. */
-    private Optional<Object> heldRevision = Optional.empty();
+    /**
+     * The shared values that clients may have read recently, by their {@link #REVISION}, the oldest first. A number is
+     * from Config Admin, and stands for what that has last held with it. A text is from {@link #editable}.
+     */
+    private final Map<Object, Values> recent = new LinkedHashMap<>();
 
     private long drafts;
 
@@ -157,11 +165,11 @@ final class LocalConfiguration {
         Values values = split(seen, properties);
         Optional<Values> read = hasFile && !isKaraf ? Optional.of(heldWithFile) : readAt(revision);
         held = values;
-        // Karaf's commands, whose revision is a text, never read what Config Admin holds.
-        heldRevision = revision.filter(Long.class::isInstance);
         if (hasFile) {
             heldWithFile = values;
             fileStamp = stamp;
+        } else {
+            revision.filter(Long.class::isInstance).ifPresent(number -> publish(number, values));
         }
         if (isFile) {
             fileRead(values, isWritten);
@@ -177,9 +185,7 @@ final class LocalConfiguration {
 
     /** Returns the values on which a client has based its update, if they are still known. */
     private Optional<Values> readAt(Optional<Object> revision) {
-        return revision.isEmpty() || revision.equals(heldRevision)
-                ? Optional.of(held)
-                : Optional.ofNullable(recent.get(revision.get().toString()));
+        return revision.isEmpty() ? Optional.of(held) : revision.map(recent::get);
     }
 
     /** Keeps the local values, and returns the others. */
@@ -237,6 +243,7 @@ final class LocalConfiguration {
                     values);
         } else {
             offer(values);
+            isSeedOfClient = true;
         }
     }
 
@@ -244,6 +251,7 @@ final class LocalConfiguration {
     private void offer(Values values) {
         if (!isShared()) {
             edit = Optional.of(new Edit(Optional.empty(), Optional.of(values), true));
+            isSeedOfClient = false;
         } else if (!shared(wanted()).equals(Optional.of(values))) {
             ignore(Edit.difference(Optional.of(values), shared(wanted())));
         }
@@ -277,13 +285,15 @@ final class LocalConfiguration {
     /** Records that the group has accepted an edit. Any edit that was made since then builds on it. */
     void accepted(Edit done) {
         known = done.wanted();
+        isAhead = true;
         edit = edit.filter(next -> !next.equals(done))
-                .map(next -> next.isSeed() ? next : new Edit(known, next.wanted(), false));
+                .map(next -> next.isSeed() && !isSeedOfClient ? next : new Edit(known, next.wanted(), false));
     }
 
     /** Drops an edit. One that was made since then contains it, and gets its own decision. */
     void refused(Edit done, String why) {
         edit = edit.filter(next -> !next.equals(done));
+        needsWrite = true;
         ignore(why);
     }
 
@@ -291,8 +301,12 @@ final class LocalConfiguration {
         return copy;
     }
 
-    /** Makes a version of the group the one in effect. */
-    void take(Version version) {
+    /**
+     * Makes a version of the group the one in effect.
+     *
+     * @param isLatest true if the group had no later version when it had decided this node's last edit, or afterwards
+     */
+    void take(Version version, boolean isLatest) {
         if (!isNoticeNew) {
             notice = Optional.empty();
         }
@@ -300,12 +314,33 @@ final class LocalConfiguration {
                 .ifPresent(old -> report("the group has lost version " + old.number()
                         + ", which this node had, and continues with its own version " + version.number()));
         copy = Optional.of(version);
-        known = version.values();
         needsWrite = true;
+        if (isLatest || !isAhead) {
+            buildOn(version);
+        }
+    }
+
+    /** Makes a version that has all accepted edits the base of the open edit, and of the next ones. */
+    private void buildOn(Version version) {
+        isAhead = false;
+        known = version.values();
+        edit.ifPresent(open -> {
+            try {
+                Version merged = open.mergeInto(pid, Optional.of(version)).orElse(version);
+                edit = Optional.of(new Edit(known, merged.values(), false));
+            } catch (IllegalArgumentException e) {
+                refused(open, String.valueOf(e.getMessage()));
+            }
+        });
     }
 
     /** Records that this node has all versions. A notice is dropped at the next one. */
     void caughtUp() {
+        // The edit has changed nothing, or this node does not accept its own versions.
+        copy.filter(any -> isAhead).ifPresent(version -> {
+            buildOn(version);
+            needsWrite = true;
+        });
         isNoticeNew = false;
     }
 
@@ -317,8 +352,8 @@ final class LocalConfiguration {
     Optional<Map<String, Object>> beginWrite() {
         long revision = copy.orElseThrow().revision();
         needsWrite = false;
-        return shared(copy.flatMap(Version::values)).map(values -> {
-            publish(Long.toString(revision), values);
+        return stored().map(values -> {
+            publish(revision, values);
             Map<String, Object> properties = withLocalValues(values);
             properties.put(REVISION, revision);
             return properties;
@@ -330,15 +365,19 @@ final class LocalConfiguration {
             needsWrite = true;
             return;
         }
-        heldRevision = Optional.empty();
         if (!needsWrite) {
             // Nobody has interfered, so Config Admin holds exactly what was written.
-            held = shared(copy.flatMap(Version::values)).orElse(Values.NONE);
+            held = stored().orElse(Values.NONE);
             needsWrite = mayForgetVariables && variables.removeIf(key -> !localValues.containsKey(key));
         }
     }
 
-    private void publish(String revision, Values values) {
+    /** Returns the shared values for Config Admin. Only a version creates or deletes the configuration there. */
+    private Optional<Values> stored() {
+        return shared(copy.flatMap(Version::values).map(wanted()::orElse));
+    }
+
+    private void publish(Object revision, Values values) {
         recent.remove(revision);
         recent.put(revision, values);
         if (recent.size() > History.KEPT_VERSIONS) {
@@ -361,8 +400,9 @@ final class LocalConfiguration {
      */
     Optional<Map<String, Object>> editable() {
         return copy.map(any -> shared(wanted()).orElse(Values.NONE)).map(values -> {
-            String revision = recent.entrySet().stream()
-                    .filter(entry -> entry.getValue().equals(values))
+            Object revision = recent.entrySet().stream()
+                    .filter(entry ->
+                            entry.getKey() instanceof String && entry.getValue().equals(values))
                     .map(Map.Entry::getKey)
                     .findFirst()
                     .orElseGet(() -> copy.orElseThrow().revision() + "." + ++drafts);
@@ -442,7 +482,7 @@ final class LocalConfiguration {
         if (in.getFlag()) {
             long revision = in.getLong();
             String member = in.getText();
-            local.take(Version.read(in, revision, member));
+            local.take(Version.read(in, revision, member), true);
         }
         local.file = Values.readOptional(in);
         if (in.getFlag()) {

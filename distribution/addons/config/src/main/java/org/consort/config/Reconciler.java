@@ -15,6 +15,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.consort.Health.Problem;
@@ -32,8 +33,11 @@ final class Reconciler {
     /** The container of this node. */
     interface Container {
 
-        /** Updates a configuration in Config Admin, or deletes it if there are no properties. */
-        void write(String pid, Optional<Map<String, Object>> properties) throws IOException;
+        /**
+         * Updates a configuration in Config Admin, or deletes it if there are no properties. First has all earlier
+         * updates observed, and does nothing if the properties are then no longer current.
+         */
+        void write(String pid, Optional<Map<String, Object>> properties, BooleanSupplier isCurrent) throws IOException;
 
         /** Stores the state of a configuration for the next start. */
         void save(String pid, byte[] state) throws IOException;
@@ -85,10 +89,10 @@ final class Reconciler {
         locked(() -> local.observe(observation));
     }
 
-    /** Reports an edit whose configuration was deleted or overwritten before the edit could be read. */
-    void editReplaced(String pid) {
+    /** Reports an edit whose configuration was deleted before the edit could be read. */
+    void editDeleted(String pid) {
         LocalConfiguration local = configuration(pid);
-        locked(() -> local.ignore("another change has replaced it at the same moment, so repeat it"));
+        locked(() -> local.ignore("the configuration was deleted at the same moment"));
     }
 
     /** Reads from a configuration, if this node knows it. */
@@ -197,13 +201,14 @@ final class Reconciler {
         for (Version version : versions) {
             LocalConfiguration local = configuration(version.pid());
             Optional<Version> copy = get(local::copy);
+            boolean isLatest = version.equals(latest.get(local.pid));
             if (copy.equals(Optional.of(version))
                     || restoration(copy, Optional.of(version)).isPresent()) {
                 continue;
             } else if (history.accepts(version.member())) {
-                locked(() -> local.take(version));
+                locked(() -> local.take(version, isLatest));
                 write(local, found);
-            } else if (version.equals(latest.get(local.pid))) {
+            } else if (isLatest) {
                 found.add(failure(
                         local.pid,
                         "version " + version.number() + " is not applied, because its member '" + version.member()
@@ -222,7 +227,7 @@ final class Reconciler {
                 Optional<Map<String, Object>> properties = get(local::beginWrite);
                 // The state is saved first, because Config Admin then no longer says which values came from variables.
                 save(local, found);
-                container.write(local.pid, properties);
+                container.write(local.pid, properties, () -> !get(local::needsWrite));
                 locked(() -> local.endWrite(true));
             }
         } catch (IOException | RuntimeException e) {

@@ -10,7 +10,6 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.felix.cm.file.FilePersistenceManager;
@@ -20,6 +19,7 @@ import org.apache.felix.framework.Felix;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -156,14 +156,28 @@ class ConcurrentEditTest {
         assertTrue(delivery(x + " edited").get(30, SECONDS));
     }
 
-    @Test
-    void edit_is_kept_if_versions_replace_it_before_the_listener_has_read_it() throws Exception {
+    /** Runs the add-on's step on this thread, and lets the client go on when that step waits for it. */
+    private void whileAssigned(Executable step) throws Throwable {
         editUntil(assigned);
+        Thread writer = Thread.currentThread();
+        Thread releaser = new Thread(() -> {
+            while (writer.getState() != Thread.State.TIMED_WAITING && !assigned.ended.isDone()) {
+                Thread.onSpinWait();
+            }
+            assigned.ended.complete(true);
+        });
+        releaser.start();
+        step.execute();
+        finishEdit();
+        releaser.join();
+    }
 
-        applyVersion("1");
-        applyVersion("2");
+    @Test
+    void version_waits_until_the_listener_has_read_an_edit() throws Throwable {
+        whileAssigned(() -> applyVersion("1"));
 
-        assertEditIsMerged("2");
+        assertEquals("edited", admin.getConfiguration(APP, "?").getProperties().get("y"));
+        assertEditIsMerged("1");
     }
 
     @Test
@@ -173,7 +187,7 @@ class ConcurrentEditTest {
             afterOwnStore = () -> {};
             stored.ended.complete(true);
             while (client.getState() != Thread.State.BLOCKED && !assigned.reached.isDone()) {
-                Thread.yield();
+                Thread.onSpinWait();
             }
         };
 
@@ -193,16 +207,12 @@ class ConcurrentEditTest {
     }
 
     @Test
-    void edit_is_reported_if_a_deletion_replaces_it() throws Exception {
-        editUntil(assigned);
+    void edit_follows_a_deletion_that_has_waited_for_it() throws Throwable {
         other.delete(APP);
         other.reconcile();
 
-        reconcile();
-        finishEdit();
-        reconcile();
+        whileAssigned(this::reconcile);
 
-        assertEquals(Optional.empty(), group.latest(APP).orElseThrow().values());
-        assertTrue(bridge.problems().toString().contains("so repeat it"), bridge.problems()::toString);
+        assertEditIsMerged("0");
     }
 }

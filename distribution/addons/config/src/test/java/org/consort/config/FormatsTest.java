@@ -98,7 +98,7 @@ class FormatsTest {
     @Test
     void the_saved_state_is_frozen() throws IOException {
         LocalConfiguration local = new LocalConfiguration("app", SimulatedNode.SELECTION, (pid, text) -> {});
-        local.take(new Version("app", 2, false, Optional.of(Values.NONE), 42, "a"));
+        local.take(new Version("app", 2, false, Optional.of(Values.NONE), 42, "a"), true);
         for (String x : List.of("1", "2")) {
             Map<String, Object> read = Map.of(LocalConfiguration.FILE_NAME, "app.cfg", "x", x, "url", "hush");
             local.observe(new Observation(

@@ -172,10 +172,13 @@ final class SimulatedNode implements Reconciler.Container {
     }
 
     @Override
-    public void write(String pid, Optional<Map<String, Object>> properties) throws IOException {
+    public void write(String pid, Optional<Map<String, Object>> properties, BooleanSupplier isCurrent)
+            throws IOException {
         beforeWrite.accept(pid);
         if (isReadOnly) {
             throw new IOException("read-only");
+        } else if (!isCurrent.getAsBoolean()) {
+            return;
         }
         admin.compute(pid, (same, old) -> properties.orElse(null));
         properties.ifPresent(values -> written.add(values.getOrDefault(LocalConfiguration.REVISION, "none")));
