@@ -1,10 +1,13 @@
 package org.consort.services.machine;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.consort.internal.ObjectNotes;
 import org.consort.service.Replicated;
 import org.consort.services.release.CollectionField;
@@ -12,8 +15,9 @@ import org.consort.services.release.FieldHashes;
 
 /**
  * Returns a single object to the state that it had before its first load, and checks that nothing else is left. An
- * entry that {@code load} has kept is saved again, so it shows as further bytes, or as a grown collection if the saved
- * size is fixed. Confined to the object's executor.
+ * entry that {@code load} has kept is usually saved again, so it shows as further bytes, or as a grown collection if
+ * the saved size is fixed. An index that is not saved shows as a collection that {@code load} fills, but does not
+ * empty. Confined to the object's executor.
  */
 final class InitialState {
 
@@ -23,14 +27,22 @@ final class InitialState {
     /** Equal states may differ in size by this fraction, for example if a hash table is compressed in another order. */
     private static final int SLACK_DIVISOR = 4;
 
+    /** A compressed or formatted time stamp varies by up to this much, and no field shows that. */
+    private static final int NOISE_BYTES = 16;
+
     /** The notes outlast this bundle, so they have only the JDK's types. */
     private static final String CHUNKS = "initial chunks";
 
     private static final String SIZES = "initial sizes";
+    private static final String ALL_SIZES = "initial sizes with transient fields";
     private static final String HASH = "initial hash";
 
     private final Object object;
     private Optional<ByteTally> tally = Optional.empty();
+    private Optional<List<CollectionField>> collections = Optional.empty();
+
+    /** The names of the collections to which a load has added entries. Unlike a cache, they belong to the state. */
+    private final Set<String> filled = new HashSet<>();
 
     InitialState(Object object) {
         this.object = object;
@@ -40,8 +52,42 @@ final class InitialState {
     void remember() {
         Map<String, Object> notes = ObjectNotes.of(object);
         notes.computeIfAbsent(SIZES, key -> CollectionField.sizes(CollectionField.allOf(object), object));
+        notes.computeIfAbsent(ALL_SIZES, key -> CollectionField.sizes(collections(), object));
         notes.computeIfAbsent(HASH, key -> FieldHashes.ofWhole(object));
         notes.computeIfAbsent(CHUNKS, key -> save());
+    }
+
+    private List<CollectionField> collections() {
+        if (collections.isEmpty()) {
+            collections = Optional.of(CollectionField.withTransient(object));
+        }
+        return collections.get();
+    }
+
+    /**
+     * Loads a state into the object, which is fresh or {@linkplain #restore restored}.
+     *
+     * @return why the object has more than that state, if it has
+     */
+    Optional<String> load(InputStream state) throws IOException {
+        remember();
+        List<String> left = leftOver();
+        Map<String, Integer> before = CollectionField.sizes(collections(), object);
+        ((Replicated) object).load(state);
+        filled.addAll(CollectionField.grown(before, collections(), object));
+        return keptIn(left);
+    }
+
+    private List<String> leftOver() {
+        return CollectionField.grown(
+                (Map<?, ?>) ObjectNotes.of(object).getOrDefault(ALL_SIZES, Map.of()), collections(), object);
+    }
+
+    private Optional<String> keptIn(List<String> fields) {
+        return fields.stream()
+                .filter(filled::contains)
+                .findFirst()
+                .map(field -> "its load method keeps a part of the earlier state in the field '" + field + "'");
     }
 
     private List<Map.Entry<Integer, byte[]>> save() {
@@ -84,21 +130,21 @@ final class InitialState {
         ((Replicated) object).load(initial.open());
         ByteTally after = ByteTally.of((Replicated) object);
         return after.equals(tally.get()) || isExplained(after.sizeBytes() - initial.sizeBytes(), notes)
-                ? Optional.empty()
-                : Optional.of("its load method keeps a part of the earlier state: after it has loaded its initial "
-                        + initial.sizeBytes() + " bytes, it saves " + after.sizeBytes()
-                        + " other bytes. Clear the object in load");
+                ? keptIn(leftOver())
+                : Optional.of("it seems that its load method keeps a part of the earlier state: after it has loaded its"
+                        + " initial " + initial.sizeBytes() + " bytes, it saves " + after.sizeBytes() + " other bytes");
     }
 
     /** Returns true if the object saves other bytes for its initial state, although it has kept no entry. */
     private boolean isExplained(long moreBytes, Map<String, Object> notes) {
-        if (moreBytes <= 0) {
+        if (moreBytes > tally.orElseThrow().sizeBytes() / SLACK_DIVISOR) {
+            return false;
+        } else if (moreBytes <= NOISE_BYTES) {
             return notes.get(SIZES) instanceof Map<?, ?> sizes
                     && CollectionField.grown(sizes, CollectionField.allOf(object), object)
                             .isEmpty();
         }
-        return moreBytes <= tally.orElseThrow().sizeBytes() / SLACK_DIVISOR
-                && notes.get(HASH) instanceof OptionalLong hash
+        return notes.get(HASH) instanceof OptionalLong hash
                 && hash.isPresent()
                 && hash.equals(FieldHashes.ofWhole(object));
     }

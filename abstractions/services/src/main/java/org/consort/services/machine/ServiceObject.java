@@ -87,7 +87,8 @@ final class ServiceObject {
         Map<String, Integer> sizes = CollectionField.sizes(fields, get());
         ByteTally before = ByteTally.of((Replicated) get());
         replaceState(saved.get().open());
-        Optional<String> kept = CollectionField.grown(sizes, fields, get());
+        Optional<String> kept =
+                CollectionField.grown(sizes, fields, get()).stream().findFirst();
         if (kept.isPresent() && !ByteTally.of((Replicated) get()).equals(before)) {
             fault = Optional.of("its load method keeps entries that the constructor has added to the field '"
                     + kept.get() + "'. Clear that field in load" + remedy);
@@ -110,10 +111,11 @@ final class ServiceObject {
     private void replaceState(InputStream state) throws IOException {
         unload();
         fresh().ifPresent(supplied::set);
-        if (!isSupplied()) {
-            initial.remember();
+        if (isSupplied()) {
+            ((Replicated) get()).load(state);
+        } else {
+            refuse(initial.load(state));
         }
-        ((Replicated) get()).load(state);
     }
 
     private Optional<Object> fresh() throws IOException {
@@ -135,10 +137,14 @@ final class ServiceObject {
      */
     void unload() throws IOException {
         supplied.set(null);
-        Optional<String> kept = initial.restore();
+        refuse(initial.restore());
+    }
+
+    private void refuse(Optional<String> kept) throws KeptEntriesException {
         if (kept.isPresent()) {
             throw new KeptEntriesException(
-                    kept.get() + ". With Services.replicateWith, each state gets a fresh object" + remedy);
+                    kept.get() + ". Clear the object in load. If load does that already, register the object with"
+                            + " Services.replicateWith, or give it the prototype scope in OSGi" + remedy);
         }
     }
 }

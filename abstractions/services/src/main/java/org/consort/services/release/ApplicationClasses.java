@@ -65,10 +65,15 @@ final class ApplicationClasses {
 
     /** Returns the fields that the application's classes give an object, except for static and transient ones. */
     List<Field> stateFields(Class<?> actual) {
+        return fieldsWithout(Modifier.STATIC | Modifier.TRANSIENT, actual);
+    }
+
+    /** Returns the fields that the application's classes give an object, except for those with one of the modifiers. */
+    List<Field> fieldsWithout(int modifiers, Class<?> actual) {
         List<Field> fields = new ArrayList<>();
         for (Class<?> type = actual; contains(type); type = type.getSuperclass()) {
             Arrays.stream(type.getDeclaredFields())
-                    .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0)
+                    .filter(field -> (field.getModifiers() & modifiers) == 0)
                     .sorted(Comparator.comparing(Field::getName))
                     .forEach(fields::add);
         }

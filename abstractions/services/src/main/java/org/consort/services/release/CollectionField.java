@@ -1,6 +1,7 @@
 package org.consort.services.release;
 
 import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.util.AbstractSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -52,6 +53,15 @@ public final class CollectionField {
      * nearest first. Captured variables and enclosing objects are left out, because they existed before the object.
      */
     public static List<CollectionField> allOf(Object root) {
+        return without(Modifier.STATIC | Modifier.TRANSIENT, root);
+    }
+
+    /** Like {@link #allOf}, but also follows transient fields. */
+    public static List<CollectionField> withTransient(Object root) {
+        return without(Modifier.STATIC, root);
+    }
+
+    private static List<CollectionField> without(int modifiers, Object root) {
         ApplicationClasses application = new ApplicationClasses(root.getClass());
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<CollectionField> found = new ArrayList<>();
@@ -60,7 +70,8 @@ public final class CollectionField {
             CollectionField next = open.remove();
             next.valueIn(root).filter(seen::add).ifPresent(value -> {
                 entriesOf(value).ifPresent(entries -> found.add(next));
-                next.fieldsOf(value, application).forEach(open::add);
+                next.fieldsOf(value, application.fieldsWithout(modifiers, value.getClass()))
+                        .forEach(open::add);
                 unlessShared(() -> elementsOf(value).limit(MAX_ELEMENTS).toList())
                         .ifPresent(elements -> elements.forEach(element -> open.add(next.element(element.key()))));
             });
@@ -68,8 +79,8 @@ public final class CollectionField {
         return found;
     }
 
-    private Stream<CollectionField> fieldsOf(Object value, ApplicationClasses application) {
-        return application.stateFields(value.getClass()).stream()
+    private Stream<CollectionField> fieldsOf(Object value, List<Field> fields) {
+        return fields.stream()
                 .filter(field -> !value.getClass().isHidden() && !field.isSynthetic() && field.trySetAccessible())
                 .map(field -> new CollectionField(name + "." + field.getName(), root -> read(field, path.apply(root))));
     }
@@ -133,12 +144,12 @@ public final class CollectionField {
                         CollectionField::name, Collectors.summingInt(field -> field.sizeIn(root))));
     }
 
-    /** Returns the name of a field that has more entries than {@link #sizes} has found before. */
-    public static Optional<String> grown(Map<?, ?> before, List<CollectionField> fields, Object root) {
+    /** Returns the names of the fields that have more entries than {@link #sizes} has found before. */
+    public static List<String> grown(Map<?, ?> before, List<CollectionField> fields, Object root) {
         return sizes(fields, root).entrySet().stream()
                 .filter(now -> before.get(now.getKey()) instanceof Integer size && now.getValue() > size)
                 .map(Map.Entry::getKey)
-                .findFirst();
+                .toList();
     }
 
     private Optional<Object> valueIn(Object root) {

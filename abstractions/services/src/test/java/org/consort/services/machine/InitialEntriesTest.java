@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -156,6 +157,7 @@ class InitialEntriesTest {
     /** It saves an equal state in one more byte after a load, as compression or Java serialization may. */
     private static final class Padded extends Careless {
         private static final int HEADER_BYTES = 20;
+        final Object lock = new Object();
         private transient int padding;
 
         Padded() {
@@ -211,7 +213,7 @@ class InitialEntriesTest {
 
         @Override
         public CompletableFuture<List<Integer>> swap(int taken, int freed) {
-            journal.write(freed);
+            journal.writeBytes(("seat " + freed + " is free again").getBytes(StandardCharsets.UTF_8));
             return CompletableFuture.completedFuture(List.of(journal.size()));
         }
 
@@ -225,6 +227,22 @@ class InitialEntriesTest {
         public void load(InputStream in) throws IOException {
             in.skipNBytes(headerBytes);
             in.transferTo(journal);
+        }
+    }
+
+    /** It clears what it saves, but not the index that it builds from that. */
+    private static final class CarelessIndex extends Careless {
+        private final transient Collection<Integer> index = new HashSet<>();
+
+        CarelessIndex() {
+            super(new ArrayList<>());
+        }
+
+        @Override
+        public void load(InputStream in) throws IOException {
+            free.clear();
+            super.load(in);
+            index.addAll(free);
         }
     }
 
@@ -322,7 +340,7 @@ class InitialEntriesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {100, 2 << 20})
-    void single_object_is_reported_for_one_kept_byte(int headerBytes) {
+    void single_object_is_reported_for_one_kept_entry(int headerBytes) {
         run(0, () -> new CarelessJournal(headerBytes), ServiceSpec.ACTIVE, true);
         cluster.settled(seats.swap(0, 3));
 
@@ -333,6 +351,20 @@ class InitialEntriesTest {
         cluster.tick(5);
 
         assertTrue(messages().contains("keeps a part of the earlier state"), messages());
+    }
+
+    @Test
+    void single_object_is_reported_if_it_keeps_an_index_that_it_does_not_save() {
+        run(0, CarelessIndex::new, ServiceSpec.ACTIVE, true);
+        cluster.settled(seats.swap(0, 3));
+
+        cluster.at(1)
+                .replicate(Seats.class, NAME, new CarelessIndex())
+                .release("2")
+                .active();
+        cluster.tick(5);
+
+        assertTrue(messages().contains("earlier state in the field 'this.index'"), messages());
     }
 
     @Test
