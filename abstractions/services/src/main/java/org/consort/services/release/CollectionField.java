@@ -43,7 +43,10 @@ public final class CollectionField {
     /** Leads from the user's object to the value, or to null if the object has no such place. */
     private final UnaryOperator<@Nullable Object> path;
 
-    private CollectionField(String name, UnaryOperator<@Nullable Object> path) {
+    private final boolean isTransient;
+
+    private CollectionField(String name, boolean isTransient, UnaryOperator<@Nullable Object> path) {
+        this.isTransient = isTransient;
         this.name = name;
         this.path = path;
     }
@@ -56,7 +59,10 @@ public final class CollectionField {
         return without(Modifier.STATIC | Modifier.TRANSIENT, root);
     }
 
-    /** Like {@link #allOf}, but also follows transient fields. */
+    /**
+     * Like {@link #allOf}, but includes the collections in transient fields. Other objects in such fields are not
+     * searched, because they may belong to the rest of the application.
+     */
     public static List<CollectionField> withTransient(Object root) {
         return without(Modifier.STATIC, root);
     }
@@ -65,11 +71,14 @@ public final class CollectionField {
         ApplicationClasses application = new ApplicationClasses(root.getClass());
         Set<Object> seen = Collections.newSetFromMap(new IdentityHashMap<>());
         List<CollectionField> found = new ArrayList<>();
-        Deque<CollectionField> open = new ArrayDeque<>(List.of(new CollectionField("this", object -> object)));
+        Deque<CollectionField> open = new ArrayDeque<>(List.of(new CollectionField("this", false, object -> object)));
         for (int visited = 0; visited < MAX_VALUES && !open.isEmpty(); visited++) {
             CollectionField next = open.remove();
             next.valueIn(root).filter(seen::add).ifPresent(value -> {
                 entriesOf(value).ifPresent(entries -> found.add(next));
+                if (next.isTransient) {
+                    return;
+                }
                 next.fieldsOf(value, application.fieldsWithout(modifiers, value.getClass()))
                         .forEach(open::add);
                 unlessShared(() -> elementsOf(value).limit(MAX_ELEMENTS).toList())
@@ -82,7 +91,10 @@ public final class CollectionField {
     private Stream<CollectionField> fieldsOf(Object value, List<Field> fields) {
         return fields.stream()
                 .filter(field -> !value.getClass().isHidden() && !field.isSynthetic() && field.trySetAccessible())
-                .map(field -> new CollectionField(name + "." + field.getName(), root -> read(field, path.apply(root))));
+                .map(field -> new CollectionField(
+                        name + "." + field.getName(),
+                        Modifier.isTransient(field.getModifiers()),
+                        root -> read(field, path.apply(root))));
     }
 
     private static @Nullable Object read(Field field, @Nullable Object owner) {
@@ -99,6 +111,7 @@ public final class CollectionField {
     private CollectionField element(@Nullable Object key) {
         return new CollectionField(
                 name + "[]",
+                false,
                 root -> elementsOf(path.apply(root))
                         .filter(element -> Objects.equals(element.key(), key))
                         .findFirst()

@@ -180,8 +180,11 @@ class InitialEntriesTest {
         }
     }
 
-    /** It has constants and a cache, which it neither saves nor loads. */
+    /** It has constants and a cache, which it neither saves nor loads. Its application changes during a load. */
     private static final class Caching extends Careless {
+        private record Application(List<String> sessions) {}
+
+        final transient Application application = new Application(new ArrayList<>());
         final List<Integer> prices = new ArrayList<>(ALL);
         final Collection<Integer> cached = new HashSet<>(ALL);
 
@@ -197,6 +200,7 @@ class InitialEntriesTest {
 
         @Override
         public void load(InputStream in) throws IOException {
+            application.sessions().add("another");
             free.clear();
             super.load(in);
         }
