@@ -157,7 +157,7 @@ class InitialEntriesTest {
     /** It saves an equal state in one more byte after a load, as compression or Java serialization may. */
     private static final class Padded extends Careless {
         private static final int HEADER_BYTES = 20;
-        final Object lock = new Object();
+        private final ByteArrayOutputStream header = new ByteArrayOutputStream();
         private transient int padding;
 
         Padded() {
@@ -166,8 +166,10 @@ class InitialEntriesTest {
 
         @Override
         public void save(OutputStream out) throws IOException {
-            out.write(HEADER_BYTES + padding);
-            out.write(new byte[HEADER_BYTES + padding]);
+            header.reset();
+            header.write(HEADER_BYTES + padding);
+            header.write(new byte[HEADER_BYTES + padding]);
+            header.writeTo(out);
             super.save(out);
         }
 
