@@ -51,17 +51,21 @@ final class InitialState {
     /** Takes the object's current state as the initial one, unless that is known. */
     void remember() {
         Map<String, Object> notes = ObjectNotes.of(object);
-        notes.computeIfAbsent(SIZES, key -> CollectionField.sizes(CollectionField.allOf(object), object));
-        notes.computeIfAbsent(ALL_SIZES, key -> CollectionField.sizes(collections(), object));
+        notes.computeIfAbsent(SIZES, key -> savedSizes());
+        notes.computeIfAbsent(ALL_SIZES, key -> allSizes());
         notes.computeIfAbsent(HASH, key -> FieldHashes.ofWhole(object));
         notes.computeIfAbsent(CHUNKS, key -> save());
     }
 
-    private List<CollectionField> collections() {
+    private Map<String, Integer> savedSizes() {
+        return CollectionField.sizes(CollectionField.allOf(object), object);
+    }
+
+    private Map<String, Integer> allSizes() {
         if (collections.isEmpty()) {
             collections = Optional.of(CollectionField.withTransient(object));
         }
-        return collections.get();
+        return CollectionField.sizes(collections.get(), object);
     }
 
     /**
@@ -71,20 +75,16 @@ final class InitialState {
      */
     Optional<String> load(InputStream state) throws IOException {
         remember();
-        List<String> left = leftOver();
-        Map<String, Integer> before = CollectionField.sizes(collections(), object);
+        Map<String, Integer> before = allSizes();
         ((Replicated) object).load(state);
-        filled.addAll(CollectionField.grown(before, collections(), object));
-        return keptIn(left);
+        filled.addAll(CollectionField.grown(before, allSizes()));
+        return keptIn(before);
     }
 
-    private List<String> leftOver() {
-        return CollectionField.grown(
-                (Map<?, ?>) ObjectNotes.of(object).getOrDefault(ALL_SIZES, Map.of()), collections(), object);
-    }
-
-    private Optional<String> keptIn(List<String> fields) {
-        return fields.stream()
+    /** Describes a collection that a load has filled, and that exceeds its initial size in the given sizes. */
+    private Optional<String> keptIn(Map<String, Integer> sizes) {
+        Map<?, ?> initial = (Map<?, ?>) ObjectNotes.of(object).getOrDefault(ALL_SIZES, Map.of());
+        return CollectionField.grown(initial, sizes).stream()
                 .filter(filled::contains)
                 .findFirst()
                 .map(field -> "its load method keeps a part of the earlier state in the field '" + field + "'");
@@ -130,7 +130,7 @@ final class InitialState {
         ((Replicated) object).load(initial.open());
         ByteTally after = ByteTally.of((Replicated) object);
         return after.equals(tally.get()) || isExplained(after.sizeBytes() - initial.sizeBytes(), notes)
-                ? keptIn(leftOver())
+                ? keptIn(allSizes())
                 : Optional.of("it seems that its load method keeps a part of the earlier state: after it has loaded its"
                         + " initial " + initial.sizeBytes() + " bytes, it saves " + after.sizeBytes() + " other bytes");
     }
@@ -141,8 +141,7 @@ final class InitialState {
             return false;
         } else if (moreBytes <= NOISE_BYTES) {
             return notes.get(SIZES) instanceof Map<?, ?> sizes
-                    && CollectionField.grown(sizes, CollectionField.allOf(object), object)
-                            .isEmpty();
+                    && CollectionField.grown(sizes, savedSizes()).isEmpty();
         }
         return notes.get(HASH) instanceof OptionalLong hash
                 && hash.isPresent()

@@ -87,8 +87,8 @@ final class ServiceObject {
         Map<String, Integer> sizes = CollectionField.sizes(fields, get());
         ByteTally before = ByteTally.of((Replicated) get());
         replaceState(saved.get().open());
-        Optional<String> kept =
-                CollectionField.grown(sizes, fields, get()).stream().findFirst();
+        Optional<String> kept = CollectionField.grown(sizes, CollectionField.sizes(fields, get())).stream()
+                .findFirst();
         if (kept.isPresent() && !ByteTally.of((Replicated) get()).equals(before)) {
             fault = Optional.of("its load method keeps entries that the constructor has added to the field '"
                     + kept.get() + "'. Clear that field in load" + remedy);

@@ -157,9 +157,9 @@ public final class CollectionField {
                         CollectionField::name, Collectors.summingInt(field -> field.sizeIn(root))));
     }
 
-    /** Returns the names of the fields that have more entries than {@link #sizes} has found before. */
-    public static List<String> grown(Map<?, ?> before, List<CollectionField> fields, Object root) {
-        return sizes(fields, root).entrySet().stream()
+    /** Compares two results of {@link #sizes}, and returns the names of the fields that have gained entries. */
+    public static List<String> grown(Map<?, ?> before, Map<String, Integer> after) {
+        return after.entrySet().stream()
                 .filter(now -> before.get(now.getKey()) instanceof Integer size && now.getValue() > size)
                 .map(Map.Entry::getKey)
                 .toList();

@@ -59,6 +59,7 @@ public final class FieldHashes {
 
     private final ApplicationClasses application;
     private final Map<Object, Long> known = new IdentityHashMap<>();
+    private final Set<Class<?>> hashedClasses = new HashSet<>();
 
     /** False once a place was skipped that may hold entries. */
     private boolean isComplete = true;
@@ -106,7 +107,9 @@ public final class FieldHashes {
     public static OptionalLong ofWhole(Object object) {
         FieldHashes hasher = new FieldHashes(object);
         long hash = hasher.hashOwnObject(object, 0);
-        return hasher.isComplete ? OptionalLong.of(hash) : OptionalLong.empty();
+        return hasher.isComplete && hasher.hashedClasses.stream().noneMatch(hasher.application::hasOtherReferences)
+                ? OptionalLong.of(hash)
+                : OptionalLong.empty();
     }
 
     /** Returns the value of a field if it is one of the application's objects, and has not been seen yet. */
@@ -176,7 +179,7 @@ public final class FieldHashes {
     }
 
     private long hashOwnObject(Object object, int depth) {
-        isComplete &= !application.hasOtherReferences(object.getClass());
+        hashedClasses.add(object.getClass());
         long hash = hashClass(object);
         for (Field field : application.stateFields(object.getClass())) {
             hash = combine(hash, hashField(field, object, depth));
