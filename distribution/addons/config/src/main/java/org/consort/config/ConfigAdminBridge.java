@@ -91,8 +91,10 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
                 new Hashtable<>(Map.of(CM_RANKING, 0, "config.plugin.id", Selection.PID))));
         for (Configuration each : list(null)) {
             try {
-                ownWrites.read(
-                        each, held -> observe(each.getPid(), each.getFactoryPid(), Origin.FOUND, Optional.of(held)));
+                String pid = each.getPid();
+                if (isSelected(pid, each.getFactoryPid())) {
+                    ownWrites.read(each, held -> observe(pid, each.getFactoryPid(), Origin.FOUND, Optional.of(held)));
+                }
             } catch (IllegalStateException deleted) {
                 // The listener has seen the deletion.
             }
@@ -108,10 +110,14 @@ final class ConfigAdminBridge implements Reconciler.Container, SynchronousConfig
         String pid = event.getPid();
         if (event.getType() == ConfigurationEvent.CM_LOCATION_CHANGED
                 || pid.equals(writing.get())
-                || !selection.sharesPid(Objects.toString(event.getFactoryPid(), pid)) && !selection.sharesPid(pid)) {
+                || !isSelected(pid, event.getFactoryPid())) {
             return;
         }
         ThreadNames.hiddenDuring(() -> read(event));
+    }
+
+    private boolean isSelected(String pid, @Nullable String factory) {
+        return selection.sharesPid(pid) || factory != null && selection.sharesPid(factory);
     }
 
     private void read(ConfigurationEvent event) {
