@@ -4,11 +4,13 @@ import io.vertx.core.DeploymentOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A node's entry in Vert.x's map for high availability. The format is that of Vert.x's {@code HAManager}. */
-record HaEntry(JsonObject json) {
+record HaEntry(JsonObject json, Set<String> deploymentIds) {
 
-    static final HaEntry EMPTY = new HaEntry(JsonObject.of("verticles", JsonArray.of()));
+    static final HaEntry EMPTY = new HaEntry(JsonObject.of("verticles", JsonArray.of()), Set.of());
 
     /** One verticle of an entry. */
     record Listing(JsonObject json) {
@@ -32,18 +34,22 @@ record HaEntry(JsonObject json) {
     }
 
     static HaEntry of(String text) {
-        return new HaEntry(new JsonObject(text));
+        JsonObject json = new JsonObject(text);
+        return new HaEntry(json, verticlesOf(json).stream().map(Listing::id).collect(Collectors.toSet()));
     }
 
     List<Listing> verticles() {
+        return verticlesOf(json);
+    }
+
+    private static List<Listing> verticlesOf(JsonObject json) {
         return json.getJsonArray("verticles").stream()
                 .map(verticle -> new Listing((JsonObject) verticle))
                 .toList();
     }
 
     boolean lists(String deploymentId) {
-        return json.getJsonArray("verticles").stream()
-                .anyMatch(verticle -> new Listing((JsonObject) verticle).id().equals(deploymentId));
+        return deploymentIds.contains(deploymentId);
     }
 
     /** Returns the verticles that another entry does not list. */
