@@ -20,14 +20,12 @@ import org.consort.Receipt;
 import org.consort.Registration;
 import org.consort.Statistics;
 import org.consort.View;
-import org.consort.host.base.wire.Entries;
 
 /** The view that {@link Group#nonBlocking} returns. May be called from any thread. */
 public final class NonBlockingGroup implements Group, GroupSpi {
 
     /** The calls of a group in the form that never waits for room. */
     public interface Calls {
-        /** @param target see {@link Entries#MESSAGE} */
         CompletableFuture<Receipt> trySubmit(ByteBuffer payload, Delivery level);
 
         CompletableFuture<Receipt> trySubmit(ByteBuffer payload, String id);
