@@ -2,14 +2,20 @@ package org.consort.quorum;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.consort.Delivery;
 import org.consort.Member;
 import org.consort.MemberId;
@@ -187,18 +193,57 @@ class DurableTest {
     }
 
     private static Frame appendAfter(long previous, long previousTerm, long term) {
+        return appendAfter(previous, previousTerm, term, 0, List.of(EntryContent.NoOp.AT_ALL));
+    }
+
+    private static Frame appendAfter(
+            long previous, long previousTerm, long term, long committed, List<EntryContent> contents) {
         Frame append = frame(MessageKind.APPEND, term);
         append.putLong(previous)
                 .putLong(previousTerm)
-                .putLong(0)
+                .putLong(committed)
                 .putLong(0)
                 .putLong(1)
                 .putByte(0)
                 .putByte(0)
                 .putLong(0)
                 .putLong(0)
-                .putInt(1);
-        return append.putByte(MessageKind.ENTRY_NO_OP).putLong(term);
+                .putInt(contents.size());
+        contents.forEach(content -> EntryCodec.write(append, new LogEntry(term, 0, content), LogRecords.NOBODY));
+        return append;
+    }
+
+    /** Never change the file. An earlier release may misread other bytes, so they need a new format. */
+    @Test
+    void member_writes_the_frozen_record_of_each_kind() throws IOException {
+        Block block = new Block(2, Delivery.ATOMIC, 1, Slab.of(ByteBuffer.wrap(new byte[] {4, 5, 6})), 0, 3);
+        List<EntryContent> contents = List.of(
+                EntryContent.NoOp.AT_ALL,
+                new EntryContent.BlockEntry(1, block),
+                new EntryContent.ViewEntry(new View(
+                        LINE,
+                        2,
+                        3,
+                        View.Policy.MAJORITY,
+                        List.of(),
+                        3,
+                        VIEW.members().subList(0, 2))),
+                new EntryContent.ConfigurationEntry(VoterConfiguration.ofDisks(
+                        List.of(new VoterId("a", 8)), List.of(new VoterId("b", 9)), VoterSet.Stage.FIXED)));
+        checkpoint();
+
+        takes(A, ask(3));
+        takes(A, appendAfter(0, 0, 3, 1, contents));
+        end();
+        stored();
+        takes(C, appendAfter(3, 3, 4));
+        end();
+
+        assertIterableEquals(
+                Files.readAllLines(Path.of("src/test/resources/formats/0a8d3a74e/records.txt")),
+                Stream.concat(host.stored.stream().map(ByteBuffer::array), machine.recordsToKeep().stream())
+                        .map(HexFormat.of()::formatHex)
+                        .toList());
     }
 
     @Test
