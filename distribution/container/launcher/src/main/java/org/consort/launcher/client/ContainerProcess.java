@@ -2,6 +2,8 @@ package org.consort.launcher.client;
 
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -185,7 +187,9 @@ public final class ContainerProcess {
         String expected = HOME_OPTION + home + " ";
         String command = commandLine(process).orElse(expected).replace('\0', ' ');
         try {
-            return command.contains(HOME_OPTION) && Files.isSameFile(home, Path.of("/proc/" + process.pid() + "/cwd"));
+            // Linux shows no command while a process replaces its program, as a starting container does.
+            return (command.isEmpty() || command.contains(HOME_OPTION))
+                    && Files.isSameFile(home, Path.of("/proc/" + process.pid() + "/cwd"));
         } catch (IOException e) {
             return command.contains(expected);
         }
@@ -213,8 +217,9 @@ public final class ContainerProcess {
     }
 
     private static Optional<String> readProc(long pid, String name) {
-        try {
-            return Optional.of(TextFile.read(Path.of("/proc/" + pid, name)));
+        // Files.readAllBytes would read the first byte separately, and the content can change before the next read.
+        try (InputStream in = Files.newInputStream(Path.of("/proc/" + pid, name))) {
+            return Optional.of(new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             return Optional.empty();
         }

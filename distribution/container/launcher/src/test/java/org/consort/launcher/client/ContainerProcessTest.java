@@ -61,6 +61,26 @@ class ContainerProcessTest {
         }
     }
 
+    /** A starting container does that several times, and a second 'consort start' must not overlook it. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void container_is_running_while_it_replaces_its_program(@TempDir Path home)
+            throws IOException, InterruptedException {
+        String script = "exec sh -c \"$0\" \"$0\" -Dconsort.home=.";
+        Process container = new ProcessBuilder("sh", "-c", script, script)
+                .directory(home.toFile())
+                .start();
+        try {
+            Files.writeString(
+                    Files.createDirectory(home.resolve("run")).resolve("consort.pid"), container.pid() + "\n");
+            for (int i = 0; i < 2000; i++) {
+                assertTrue(ContainerProcess.in(home).isPresent(), "look " + i);
+            }
+        } finally {
+            container.destroyForcibly().waitFor();
+        }
+    }
+
     private static void awaitStatus(long pid, String text) {
         assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
             while (!Files.readString(Path.of("/proc/" + pid + "/status")).contains(text)) {
